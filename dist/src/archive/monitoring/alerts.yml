@@ -305,6 +305,14 @@ groups:
           summary: "{{ $labels.instance }} has not applied all cluster-wide changes."
           runbook: docs/operations/monitoring.md#pharosgroupbehind
 
+      - alert: PharosChangeNeedsDecision
+        expr: pharos_catalog_conflicts > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "On {{ $labels.instance }}, {{ $labels.change }} waits for pharos broker resolve: --keep keeps the messages, and --apply gives them up."
+          runbook: docs/operations/monitoring.md#pharoschangeneedsdecision
+
       - alert: PharosCertificateExpiring
         expr: pharos_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 10m

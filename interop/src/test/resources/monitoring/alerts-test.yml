@@ -324,6 +324,18 @@ tests:
               runbook: docs/operations/monitoring.md#pharosgroupbehind
   - interval: 1m
     input_series:
+      - {series: 'pharos_catalog_conflicts{job="pharos",instance="a",change="the deletion of topic orders"}', values: _x20 1x20}
+    alert_rule_test:
+      - {alertname: PharosChangeNeedsDecision, eval_time: 19m}
+      - alertname: PharosChangeNeedsDecision
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, instance: a, change: the deletion of topic orders}
+            exp_annotations:
+              summary: "On a, the deletion of topic orders waits for pharos broker resolve: --keep keeps the messages, and --apply gives them up."
+              runbook: docs/operations/monitoring.md#pharoschangeneedsdecision
+  - interval: 1m
+    input_series:
       - {series: 'pharos_metrics_stale_seconds{job="pharos",instance="a"}', values: 20x20 300x20}
     alert_rule_test:
       - {alertname: PharosMetricsStale, eval_time: 20m}

@@ -19,6 +19,7 @@ import io.pharos.app.internal.drain.AddBrokerCommand;
 import io.pharos.app.internal.drain.CopyMetadataCommand;
 import io.pharos.app.internal.drain.DrainCommand;
 import io.pharos.app.internal.drain.RemoveBrokerCommand;
+import io.pharos.app.internal.drain.ResolveCommand;
 import io.pharos.app.internal.drain.UndrainCommand;
 import io.pharos.app.internal.group.GroupCommand;
 import io.pharos.app.internal.message.DlqCommand;
@@ -144,6 +145,7 @@ public final class Main {
                         .addSubcommand(new AddBrokerCommand())
                         .addSubcommand(new RemoveBrokerCommand())
                         .addSubcommand(new CopyMetadataCommand())
+                        .addSubcommand(new ResolveCommand())
                         .addSubcommand(new ElectCommand()));
         commands.put("console", ConsoleCommand::new);
         commands.put("produce", ProduceCommand::new);
@@ -186,7 +188,7 @@ public final class Main {
         return args.length > 0
                 && (SERVERS.contains(args[0]) || args[0].startsWith("@"))
                 && !(args.length > 1
-                        && Set.of("copy-metadata", "elect", "add", "replace", "remove")
+                        && Set.of("copy-metadata", "elect", "add", "replace", "remove", "resolve")
                                 .contains(args[1]));
     }
 

@@ -56,6 +56,7 @@ import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.RepeatRemovals;
+import io.pharos.protocol.internal.catalog.ResolveConflict;
 import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.internal.group.DropDeadLetters;
@@ -370,6 +371,7 @@ class AccessMatrixTest {
                 new GetResentLetters(group, 0),
                 new GetCatalogStatus(false, true),
                 new RepeatRemovals(),
+                new ResolveConflict(false, topic, 1, true),
                 new FetchCatalog("other", 1, true, 1, null, 0, null),
                 new CreateTopic(config, "TBW102", null),
                 new CreateTopics(List.of(config)),

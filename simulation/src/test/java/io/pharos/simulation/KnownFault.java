@@ -24,13 +24,7 @@ enum KnownFault {
     UNUSED_QUEUES(
             (finding, run) -> finding.kind() == Kind.UNEVEN_QUEUES && ran(run, "broker add", "drain", "fence set")),
     FINISHED_GROUP_DOWN((finding, run) ->
-            finding.kind() == Kind.DELIVERY_DELAYED && !finding.subject().endsWith("plain") && had(run, Verb.STOP)),
-    MISSED_SHRINK(
-            (finding, run) -> is(finding, Kind.LOST, "audit-archive") && ranInOutage(run, "topic update archive")),
-    FORGOTTEN_GROUP((finding, run) -> had(run, Verb.WIPE) && showsMissedChange(finding)),
-    BROKERS_BOOT_FIRST((finding, run) -> bootedWithoutNameServer(run)
-            && (finding.kind() == Kind.REVOKED_USER_ADMITTED || is(finding, Kind.DELETED_MESSAGE_DELIVERED, "timed"))),
-    CLOCK_AHEAD((finding, run) -> finding.kind() == Kind.DELETED_MESSAGE_DELIVERED && had(run, Verb.SKEW));
+            finding.kind() == Kind.DELIVERY_DELAYED && !finding.subject().endsWith("plain") && had(run, Verb.STOP));
 
     private static final int REPLAY_SECONDS = 60;
 
@@ -55,17 +49,6 @@ enum KnownFault {
         return finding.kind() == kind && finding.subject().contains(subject);
     }
 
-    private static boolean showsMissedChange(Finding finding) {
-        return finding.kind() == Kind.REVOKED_USER_ADMITTED
-                || finding.kind() == Kind.DELETED_MESSAGE_DELIVERED
-                || finding.kind() == Kind.OUT_OF_ORDER
-                || finding.kind() == Kind.IDLE_GROUP
-                || finding.kind() == Kind.UNEVEN_QUEUES
-                || is(finding, Kind.NOT_RECOVERED, "access")
-                || is(finding, Kind.NOT_RECOVERED, "drift")
-                || is(finding, Kind.NOT_RECOVERED, "quotas_differ");
-    }
-
     private static boolean had(Run.Result run, Verb verb) {
         return run.scenario().all(verb).findAny().isPresent();
     }
@@ -74,25 +57,12 @@ enum KnownFault {
         return Stream.of(commands).flatMap(run.history()::commands).findAny().isPresent();
     }
 
-    private static boolean ranInOutage(Run.Result run, String words) {
-        History history = run.history();
-        return history.commands(words)
-                .anyMatch(command -> history.hadOutage(command.start(), command.end(), outage -> outage.group != null));
-    }
-
     private static boolean movedAfterReset(Run.Result run) {
         History history = run.history();
         return history.commands("group reset")
                 .anyMatch(reset -> Stream.of("topic update", "topic rebalance", "fence set", "restart")
                         .flatMap(history::commands)
                         .anyMatch(move -> move.overlaps(reset.start(), reset.end() + REPLAY_SECONDS)));
-    }
-
-    private static boolean bootedWithoutNameServer(Run.Result run) {
-        History history = run.history();
-        return history.outages.stream()
-                .filter(broker -> broker.group != null && broker.kind != Verb.FREEZE)
-                .anyMatch(broker -> history.hadOutage(broker.end(), broker.end(), outage -> outage.group == null));
     }
 
     /** The name of its scenario. */

@@ -68,7 +68,7 @@ final class Exemptions {
                     """),
             entry("Drains and fences", """
                     SKIP_DELAYED_MESSAGES LIST_TIMERS REMOVE_TIMERS SET_FENCE LIFT_FENCE LIST_FENCES
-                    WIPE_WRITE_PERM_OF_BROKER ADD_WRITE_PERM_OF_BROKER REPEAT_REMOVALS
+                    WIPE_WRITE_PERM_OF_BROKER ADD_WRITE_PERM_OF_BROKER REPEAT_REMOVALS RESOLVE_CONFLICT
                     """),
             entry("Cleaning by mqadmin", """
                     CLEAN_EXPIRED_CONSUMEQUEUE CLEAN_UNUSED_TOPIC

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * group     event                                          next
  * none      a broker registers                             MEMBER
+ * none      a running broker remembers the group           its last state
  * MEMBER    drain or removal, also one that a broker tells RETIRED
  * MEMBER    its store registers under a free name          RETIRED, and that name is the MEMBER
  * MEMBER    the only broker's address has a new name       RETIRED
@@ -48,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * former    undrain                                        present when it registers
  * present   it registers under another name or address     refused as a copy if the original runs, if it was refused
  *                                                          as one before, or if it lacks the latest run
+ * slave's   it registers as a master at another address    refused as a copy if that slave or the master runs
+ * any       it comes from other name servers, and says so  refused as a copy, except at a recorded address
  * </pre>
  *
  * <p>A store is known by its id, and under a controller by the origin of its log too.
@@ -152,12 +155,8 @@ public record Membership(SortedMap<String, RosterEntry> groups) {
         if (store == null) {
             return unchanged;
         }
-        if (own != null
-                && applicant.isMaster()
-                && claim.origin() == 0
-                && store.equals(own.stores().get(0L))
-                && !own.replicas().containsValue(applicant.address())) {
-            Reason copy = copyOf(own, claim, rivals.apply(own.name()).contains(masterAddress(own)));
+        if (own != null && !own.replicas().containsValue(applicant.address())) {
+            Reason copy = copyAtNewAddress(own, applicant, store, rivals.apply(own.name()));
             if (copy != null) {
                 return unchanged.refusing(copy, own);
             }
@@ -184,6 +183,24 @@ public record Membership(SortedMap<String, RosterEntry> groups) {
         Membership next = put(holder.renamed(applicant.broker().cluster(), applicant.name()), now)
                 .put(holder.in(State.RETIRED).with(new TreeMap<>(), new TreeMap<>(), null), now);
         return new Admission(next, holder.name(), true, null);
+    }
+
+    /** Null unless a broker has a copy of a store of its own group. A slave's store may move and become the master once both have stopped. */
+    private static @Nullable Reason copyAtNewAddress(
+            RosterEntry group, Applicant applicant, String store, List<String> running) {
+        StoreClaim claim = applicant.claim();
+        if (claim.isClone() && group.state() == State.MEMBER) {
+            return Reason.COPY;
+        } else if (!applicant.isMaster() || claim.origin() != 0 || !lists(group, claim)) {
+            return null;
+        } else if (store.equals(group.stores().get(0L))) {
+            return copyOf(group, claim, running.contains(masterAddress(group)));
+        }
+        boolean isOriginalRunning = group.replicas().entrySet().stream()
+                .filter(replica ->
+                        replica.getKey() == 0 || store.equals(group.stores().get(replica.getKey())))
+                .anyMatch(replica -> running.contains(replica.getValue()));
+        return isOriginalRunning ? Reason.POSSIBLE_COPY : null;
     }
 
     /** Null if the store is the group's own, renamed or moved. */
@@ -368,7 +385,7 @@ public record Membership(SortedMap<String, RosterEntry> groups) {
                 next = next.with(
                         own != null && hasStartedAnew(own, other)
                                 ? own.after(other, Math.max(own.stamp(), now))
-                                : other);
+                                : own == null ? other : RosterEntry.later(own, other));
                 if (own != null && own.state() == State.RETIRED) {
                     // The peer's entry may count as later only for an undrain that this name server has missed.
                     next = next.learn(new RemovedGroups(List.of(new Removal(own.name(), own.stamp()))), group -> true);
@@ -399,6 +416,15 @@ public record Membership(SortedMap<String, RosterEntry> groups) {
             }
         }
         return next;
+    }
+
+    /** Adopts the groups that a running broker remembers, and of which this name server knows nothing. */
+    public Membership recall(Collection<RosterEntry> remembered, long now) {
+        return merge(
+                remembered.stream()
+                        .filter(group -> !groups.containsKey(group.name()))
+                        .toList(),
+                now);
     }
 
     /** The response to a broker of a cluster: the removals to carry, and those of its own to forget. */

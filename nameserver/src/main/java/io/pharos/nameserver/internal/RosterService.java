@@ -24,6 +24,7 @@ import io.pharos.remoting.Exchange;
 import io.pharos.server.access.Audit;
 import io.pharos.server.access.Who;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -201,6 +202,7 @@ public final class RosterService {
                         group -> group.cluster().equals(broker.cluster())
                                 && routes.group(group.name()) == null
                                 && isOwner.test(group.name())));
+        recall(broker, fields.get(BrokerRoster.FORGOTTEN_FIELD), isOwner);
         Membership now = roster.current();
         for (RemovedGroups.Removal removal : told.removals()) {
             if (before.isIn(removal.name(), RosterEntry.State.MEMBER)
@@ -219,6 +221,40 @@ public final class RosterService {
                                 .flatMap(group -> group.members().stream())
                                 .anyMatch(member -> !member.restored()))
                 .text();
+    }
+
+    private void recall(BrokerIdentity broker, @Nullable String forgotten, Predicate<String> isOwner) {
+        List<RosterEntry> groups = rememberedGroups(forgotten).stream()
+                .filter(group -> group.cluster().equals(broker.cluster())
+                        && Names.brokerNameProblem(group.name()) == null
+                        && group.replicas().values().stream().allMatch(each -> Names.addressProblem(each) == null)
+                        && isOwner.test(group.name()))
+                .toList();
+        if (groups.isEmpty()) {
+            return;
+        }
+        Membership before = roster.update(known -> known.recall(groups, clock.wallMillis()));
+        for (RosterEntry group : groups) {
+            if (before.find(group.name()).isEmpty()
+                    && roster.current().find(group.name()).isPresent()) {
+                LOG.info(
+                        "forgotten broker group learned broker=[{}] from=[{}]",
+                        Quoted.bounded(group.name()),
+                        Quoted.bounded(broker.address()));
+                var unused = routes.rosterChanged();
+            }
+        }
+    }
+
+    /** The registration is already accepted, so a malformed field is ignored. */
+    private static List<RosterEntry> rememberedGroups(@Nullable String field) {
+        try {
+            return field == null
+                    ? List.of()
+                    : BrokerRoster.decode(StandardCharsets.UTF_8.encode(field)).groups();
+        } catch (RequestFailed malformed) {
+            return List.of();
+        }
     }
 
     /** Whether a master's store takes the place of another one. Call it before the registration records the store. */

@@ -26,6 +26,7 @@ import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.RepeatRemovals;
+import io.pharos.protocol.internal.catalog.ResolveConflict;
 import io.pharos.protocol.internal.declaration.RecordDeclaration;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.DeleteGroups;
@@ -258,6 +259,7 @@ public final class BrokerRequests {
             GetCatalogStatus.SPEC,
             FetchCatalog.SPEC,
             RepeatRemovals.SPEC,
+            ResolveConflict.SPEC,
             ReadSavedTail.SPEC,
             DeleteSavedTail.SPEC);
 

@@ -8,9 +8,11 @@ import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.internal.network.Network;
 import io.pharos.simulation.internal.runtime.Machine;
 import io.pharos.simulation.internal.runtime.SimulatedProcess;
+import io.pharos.simulation.scenario.Names;
 import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.scenario.Step.Verb;
 import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.NameServerNode;
 import io.pharos.testcluster.ServerNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +118,35 @@ public final class Faults {
     }
 
     private Runnable startCopy(BrokerNode original) {
+        BrokerNode copy = copyOf(original);
+        site.boot(copy);
+        return () -> site.kill(copy);
+    }
+
+    /** The original may have a fault of its own meanwhile. */
+    public void stage(Step step, Operator operator) {
+        for (ServerNode<?> original : site.find(step.word(0)).stream().limit(1).toList()) {
+            BrokerNode copy = copyOf((BrokerNode) original);
+            copy.set("enableControllerMode=false", "brokerRole=ASYNC_MASTER", "brokerId=0");
+            NameServerNode staging = site.cluster.addNameServer("");
+            staging.set("peers=", "enableControllerInNamesrv=false");
+            copy.set("namesrvAddr=" + staging.address());
+            site.boot(staging);
+            site.boot(copy);
+            Time.sleep(10);
+            List.of(
+                            "topic delete " + Names.ARCHIVE + " --yes",
+                            "user rotate " + Names.APPLICATION_USER + " --overlap 0s")
+                    .forEach(line -> operator.runElsewhere(staging.address(), line));
+            site.kill(copy);
+            site.kill(staging);
+            copy.set("namesrvAddr=" + site.cluster.namesrvAddr());
+            site.boot(copy);
+            begin(Verb.COPY, copy, step.number(1), () -> site.kill(copy));
+        }
+    }
+
+    private BrokerNode copyOf(BrokerNode original) {
         BrokerNode copy = site.cluster.addBroker("copy" + ++copies);
         original.settings().forEach((key, value) -> {
             if (!List.of("bindAddress", "brokerIP1", "storePathRootDir").contains(key)) {
@@ -123,8 +154,7 @@ public final class Faults {
             }
         });
         Disks.copy(original.directory(), copy.directory());
-        site.boot(copy);
-        return () -> site.kill(copy);
+        return copy;
     }
 
     /** No thread runs meanwhile, so the copy is that of an instant. */

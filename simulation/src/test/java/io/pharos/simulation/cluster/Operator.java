@@ -7,6 +7,7 @@ import io.pharos.simulation.internal.runtime.SimulatedProcess;
 import io.pharos.testcluster.ServerNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -125,6 +126,17 @@ public final class Operator {
         if (!command.hasSucceeded()) {
             throw new IllegalStateException("'" + line + "' has failed: " + command.output);
         }
+    }
+
+    /** Runs a command on another cluster, which the rules know nothing of. */
+    void runElsewhere(String nameServer, String line) {
+        SimulatedProcess process = new SimulatedProcess(site.operator, "pharos");
+        StringWriter output = new StringWriter();
+        String[] arguments = (line + " -n " + nameServer + " --credentials " + credentials).split(" ", -1);
+        int code = process.submit("main", () -> CommandLineEntry.run(new PrintWriter(output, true), arguments))
+                .join();
+        process.kill();
+        history.note("exit code " + code + " of '" + line + "' at " + nameServer + "\n" + output);
     }
 
     public Command run(String line) {

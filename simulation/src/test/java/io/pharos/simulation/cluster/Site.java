@@ -57,6 +57,8 @@ public final class Site {
     private static void addGroup(ClusterBuilder builder, Step step) {
         if (step.word(1).equals("elected")) {
             builder.elected(step.word(0), 3);
+        } else if (step.word(1).equals("slaved")) {
+            builder.masterWithSlaves(step.word(0), 1);
         } else {
             builder.master(step.word(0));
         }

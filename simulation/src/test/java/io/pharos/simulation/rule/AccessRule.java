@@ -1,16 +1,19 @@
 package io.pharos.simulation.rule;
 
+import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.History.Admission;
 import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.scenario.Step.Verb;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
  * No revoked user gets in, outside the limits in {@code docs/cluster/catalog.md}. Nor does the owner of a new topic read
- * the messages of a deleted one with its name.
+ * the messages of a deleted one with its name, unless an operator has kept them. A broker group waits for that decision only if it
+ * could not know of the deletion.
  */
 public final class AccessRule {
     /** Two comparisons of the catalog, and the connections that they need. */
@@ -38,7 +41,31 @@ public final class AccessRule {
                         admission.time(),
                         admission.revocation().line,
                         admission.revocation().end()));
-        return Stream.concat(users, history.readings.stream().flatMap(this::deletedMessages));
+        return Stream.of(users, history.readings.stream().flatMap(this::deletedMessages), needlessDecisions())
+                .flatMap(findings -> findings);
+    }
+
+    private Stream<Finding> needlessDecisions() {
+        boolean mayBeUninformed = history.commands("topic delete").anyMatch(deletion -> !deletion.hasSucceeded())
+                || history.commands("broker remove").findAny().isPresent()
+                || history.outages.stream()
+                        .anyMatch(outage -> outage.group == null
+                                || List.of(Verb.CUT, Verb.ISOLATE, Verb.SLOW, Verb.RESTORE)
+                                        .contains(outage.kind));
+        return history.commands("broker resolve")
+                .filter(decision -> !mayBeUninformed && decision.output.indexOf("the deletion of") >= 0)
+                .map(decision -> Finding.of(Finding.Kind.NEEDLESS_DECISION, "deletion", "%s", decision.output));
+    }
+
+    /** A removed group's deletions end with its removal. */
+    private boolean wasKept(Send send, Command deletion) {
+        String group = send.queue().brokerName();
+        return history.commands("broker resolve " + group + " --topic " + send.topic + " --keep")
+                        .anyMatch(Command::hasSucceeded)
+                || history.commands("broker remove")
+                        .anyMatch(removal -> removal.hasSucceeded()
+                                && !removal.is("broker remove " + group)
+                                && removal.start() >= deletion.end());
     }
 
     private boolean isExcused(Admission admission) {
@@ -80,6 +107,7 @@ public final class AccessRule {
                 && history.commands("topic delete " + send.topic)
                         .anyMatch(deletion -> deletion.hasSucceeded()
                                 && send.end() < deletion.start()
-                                && deletion.end() < reading.start());
+                                && deletion.end() < reading.start()
+                                && !wasKept(send, deletion));
     }
 }

@@ -82,7 +82,8 @@ public final class Conditions {
     }
 
     boolean mayBeDrained(String group, double from, double to) {
-        return isInForce("drain " + group, "undrain " + group, from, to);
+        return isInForce("drain " + group, "undrain " + group, from, to)
+                || history.commands("broker remove " + group).anyMatch(removal -> removal.start() <= to);
     }
 
     /** Whether a command has begun, and the one that ends its effect has not succeeded before this period. */

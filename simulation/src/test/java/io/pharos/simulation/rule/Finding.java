@@ -15,6 +15,7 @@ public record Finding(Kind kind, String subject, String detail) {
         OUT_OF_ORDER,
         REVOKED_USER_ADMITTED,
         DELETED_MESSAGE_DELIVERED,
+        NEEDLESS_DECISION,
         SEND_FAILED,
         DELIVERY_DELAYED,
         IDLE_GROUP,

@@ -120,6 +120,7 @@ public final class Run {
             case INTERRUPT -> operator.interrupt();
             case RETRY -> operator.retry();
             case SNAPSHOT -> faults.snapshot(step.word(0));
+            case STAGING -> faults.stage(step, operator);
             case POWERCUT -> faults.cutPower(step.number(0));
             default -> faults.begin(step);
         }

@@ -20,6 +20,7 @@ public final class Generator {
     private final List<Step> steps = new ArrayList<>();
     private final List<String> groups = new ArrayList<>(List.of("a", "b"));
     private final List<String> elected = new ArrayList<>();
+    private final List<String> slaved = new ArrayList<>();
     private final List<String> consumers = new ArrayList<>();
     private final List<String> reversals = new ArrayList<>();
     private final boolean isAboutOrder;
@@ -50,9 +51,11 @@ public final class Generator {
             if (hasElections && chance(70)) {
                 elected.add(group);
             }
-            add(
-                    "group %s %s %s",
-                    group, elected.contains(group) ? "elected" : "single", group.equals("c") ? "spare" : "");
+            if (!isAboutOrder && !elected.contains(group) && chance(20)) {
+                slaved.add(group);
+            }
+            String kind = elected.contains(group) ? "elected" : slaved.contains(group) ? "slaved" : "single";
+            add("group %s %s %s", group, kind, group.equals("c") ? "spare" : "");
             if (chance(50)) {
                 add("skew %s %d", group, between(-400, 400));
             }
@@ -105,9 +108,21 @@ public final class Generator {
             run(change());
             pause(5, 45);
         }
+        if (!isAboutOrder && chance(15)) {
+            stagingCopy();
+        }
         if (chance(20)) {
             run("doctor");
         }
+    }
+
+    private void stagingCopy() {
+        String group = oneOf(groups);
+        if (chance(40)) {
+            add("kill %s %d", group, between(30, 70));
+        }
+        add("staging %s %d", slaved.contains(group) || elected.contains(group) ? group + "-2" : group, between(10, 40));
+        pause(10, 70);
     }
 
     private void outageAfterChange() {
@@ -184,6 +199,10 @@ public final class Generator {
             groups.stream()
                     .filter(other -> !other.equals(group))
                     .forEach(other -> add("kill %s %d", other, seconds + 20));
+            if (!isAboutOrder && groups.size() == 2 && chance(40)) {
+                pause(2, seconds + 15);
+                run(chance(50) ? "broker remove " + groups.get(1 - groups.indexOf(group)) + " --yes" : change());
+            }
         }
         pause(seconds, seconds + 20);
     }

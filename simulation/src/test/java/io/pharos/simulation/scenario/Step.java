@@ -9,7 +9,7 @@ public record Step(Verb verb, List<String> arguments) {
     public enum Verb {
         /** {@code nameservers COUNT}. */
         NAMESERVERS,
-        /** {@code group NAME single|elected [spare]}. A spare group starts before {@code broker add} names it. */
+        /** {@code group NAME single|slaved|elected [spare]}. A spare group starts before {@code broker add} names it. */
         GROUP,
         /** {@code skew TARGET SECONDS}: how far the wall clock is ahead, from the start. */
         SKEW,
@@ -56,6 +56,8 @@ public record Step(Verb verb, List<String> arguments) {
         RESTORE,
         /** {@code copy TARGET SECONDS}: runs a copy of a broker's directory and settings on another machine. */
         COPY,
+        /** {@code staging TARGET SECONDS}: the same as a master, after the copy has had destructive changes under another name server. */
+        STAGING,
         /** {@code powercut SECONDS}: kills all servers, and starts the name servers so much later than the brokers. */
         POWERCUT;
 

@@ -201,7 +201,7 @@ public final class AccessAdmin {
     public List<Outcome> put(Scope scope, String user, List<AclEntry> entries) {
         return change(
                 select(scope),
-                user,
+                grantOf(user, entries),
                 (broker, ref) -> Step.of(() -> {
                             if (entries.stream().anyMatch(entry -> !entry.allow())
                                     && find(broker, user)
@@ -225,6 +225,17 @@ public final class AccessAdmin {
                             return String.join("; ", details);
                         })
                         .verifiedBy(() -> hasAll(BrokerUsers.of(broker).entries(user), entries)));
+    }
+
+    /** Each group gets the whole entry that results there, so the catalog needs to know what the command adds. */
+    private static Sharing grantOf(String user, List<AclEntry> entries) {
+        List<String> added = entries.stream()
+                .map(entry -> entry.actions().stream()
+                        .map(AclAction::toString)
+                        .collect(Collectors.joining(",", ChangeTag.ADDS, "")))
+                .distinct()
+                .toList();
+        return Sharing.of(CatalogKind.USER).about(user).setting(added.size() == 1 ? added : List.of());
     }
 
     /** The entries that {@link #put} would replace on any group. */
@@ -406,7 +417,11 @@ public final class AccessAdmin {
 
     /** Even a grant can take a right away, because it may replace an entry or hide a wider one. */
     private static <T> List<Outcome> change(Survey<T> groups, String user, BiFunction<BrokerClient, T, Step> step) {
-        return ChangeExecutor.run(ChangePlan.of(ChangePlan.Kind.REVOKING, groups, step)
-                .sharing(Sharing.of(CatalogKind.USER).about(user)));
+        return change(groups, Sharing.of(CatalogKind.USER).about(user), step);
+    }
+
+    private static <T> List<Outcome> change(Survey<T> groups, Sharing shared, BiFunction<BrokerClient, T, Step> step) {
+        return ChangeExecutor.run(
+                ChangePlan.of(ChangePlan.Kind.REVOKING, groups, step).sharing(shared));
     }
 }

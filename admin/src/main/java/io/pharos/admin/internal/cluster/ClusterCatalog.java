@@ -61,23 +61,18 @@ public final class ClusterCatalog {
                 .flatMap(status -> status.ids().stream())
                 .min(Comparator.naturalOrder())
                 .orElseGet(() -> Long.toHexString(random.nextLong()));
-        stamp = ChangeTag.stampAt(
-                masters.values().stream()
-                        .mapToLong(GetCatalogStatus.Status::nextMillis)
-                        .max()
-                        .orElse(0),
-                random.nextInt());
+        stamp = ChangeTag.stampAt(masters.isEmpty() ? 0 : nextMillis(members, masters), random.nextInt());
     }
 
     static ClusterCatalog inactive(Survey<?> survey) {
         return new ClusterCatalog(survey, Map.of(), null);
     }
 
-    /** Queries the masters in the survey's scope. A cluster that never had a second group needs no catalog. */
+    /** Queries the masters in the survey's scope. A cluster needs no catalog while no server knows of a second group. */
     public static ClusterCatalog of(Survey<?> survey) {
         Roster members = survey.members();
         Scope scope = survey.reach();
-        if (scope.cluster() == null || (members.isKept() && members.groups().size() < 2)) {
+        if (scope.cluster() == null) {
             return inactive(survey);
         }
         List<BrokerClient> registered = scope.select(members.brokers()).stream()
@@ -87,6 +82,12 @@ public final class ClusterCatalog {
                 .toList();
         Partial<Map<BrokerClient, GetCatalogStatus.Status>> responses = query(members, registered, false);
         Map<BrokerClient, GetCatalogStatus.Status> statuses = responses.value();
+        // A name server may have lost its roster.
+        if (members.isKept()
+                && members.groups().size() < 2
+                && members.groups().keySet().containsAll(followersIn(statuses))) {
+            return inactive(survey);
+        }
         // A frozen master fetches the change later, as one that is down does.
         List<BrokerClient> running = List.copyOf(statuses.keySet());
         List<String> names = running.stream().map(BrokerClient::name).toList();
@@ -137,12 +138,17 @@ public final class ClusterCatalog {
                 : of(survey).withoutAbsent(survey).failures();
     }
 
-    /** A time after all changes that the running masters know. Their stamps can be ahead of every clock. */
+    /** A time after all changes that the running masters and name servers know. Their stamps can be ahead of every clock. */
     public static long nextMillis(Roster members) {
-        return statuses(members, members.brokers(), false).values().stream()
-                .mapToLong(GetCatalogStatus.Status::nextMillis)
-                .max()
-                .orElse(members.client().poller().clock().wallMillis());
+        return nextMillis(members, statuses(members, members.brokers(), false));
+    }
+
+    private static long nextMillis(Roster members, Map<BrokerClient, GetCatalogStatus.Status> statuses) {
+        return new Stamps(members)
+                .after(statuses.values().stream()
+                        .mapToLong(GetCatalogStatus.Status::nextMillis)
+                        .max()
+                        .orElse(members.client().poller().clock().wallMillis()));
     }
 
     /** A warning for each running group that is behind, because the member that is to be removed may have what it lacks. */
@@ -220,6 +226,10 @@ public final class ClusterCatalog {
     /** Whether a group will fetch what the brokers record. */
     boolean reaches(String group) {
         return followersIn(masters).contains(group);
+    }
+
+    boolean hasRecorded() {
+        return hasRecorded;
     }
 
     /** How many of the command's changes the brokers have made without recording them. */
@@ -323,18 +333,27 @@ public final class ClusterCatalog {
     /** A retired group gets deletions, but no new topics. A purge is recorded only for the groups that are away. */
     private List<String> groupsFor(Sharing sharing) {
         if (sharing.mode() == ChangeTag.Mode.PURGE) {
-            return members.absent(survey.reach()).map(RosterEntry::name).toList();
+            List<String> away =
+                    members.absent(survey.reach()).map(RosterEntry::name).toList();
+            return away.isEmpty() ? away : withRunning(away);
         }
         Set<String> groups = followersIn(masters);
-
         groups.removeAll(sharing.without());
         if (sharing.mode() == ChangeTag.Mode.UPDATE) {
             members.absent(survey.reach()).forEach(group -> groups.add(group.name()));
-        } else {
-            groups.removeIf(
-                    name -> members.isRetired(name) && !members.registered().contains(name));
+            return sharing.kinds().stream().anyMatch(CatalogKind::holdsMessages)
+                    ? withRunning(groups)
+                    : List.copyOf(groups);
         }
+        groups.removeIf(name -> members.isRetired(name) && !members.registered().contains(name));
         return List.copyOf(groups);
+    }
+
+    /** By these, a group finds out whether it has served a name after its deletion, and whether the command has checked it. */
+    private List<String> withRunning(Collection<String> groups) {
+        return Stream.concat(
+                        groups.stream(), masters.keySet().stream().map(broker -> ChangeTag.RUNNING + broker.name()))
+                .toList();
     }
 
     /**

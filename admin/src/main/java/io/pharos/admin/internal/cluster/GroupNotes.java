@@ -3,6 +3,7 @@ package io.pharos.admin.internal.cluster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.namesrv.DeleteKvConfig;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The name servers' notes for one broker group; see {@link NoteKeys}. Each method throws if a name server has stopped responding. */
 public record GroupNotes(Roster members, String broker) {
@@ -86,6 +88,20 @@ public record GroupNotes(Roster members, String broker) {
             if (!value.equals(table.get(key))) {
                 members.client().call(address, new PutKvConfig(namespace, key, value));
             }
+        });
+    }
+
+    /** Takes back the note of a change, unless a later command has replaced it. After a failure, the group only waits for the others. */
+    void withdraw(String key, long millis, @Nullable String earlier) {
+        String namespace = NoteKeys.changed(broker);
+        Request undo = earlier == null ? new DeleteKvConfig(namespace, key) : new PutKvConfig(namespace, key, earlier);
+        var unused = AdminClient.attempt(this, notes -> {
+            change(namespace, (address, table) -> {
+                if (Long.toString(millis).equals(table.get(key))) {
+                    members.client().call(address, undo);
+                }
+            });
+            return key;
         });
     }
 

@@ -49,6 +49,11 @@ public record Report(BrokerRuntime runtime, KeyValues config, int permission, St
         return text(GetCatalogStatus.BEHIND_KEY);
     }
 
+    /** Whether a missed change waits for an operator. */
+    public boolean hasConflicts() {
+        return text(GetCatalogStatus.CONFLICTS_KEY) != null;
+    }
+
     @Nullable
     String text(String key) {
         return runtime.stats().values().get(key);

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
@@ -43,6 +44,9 @@ final class ReturnGuard {
     private final int unrecordedBefore;
     private final List<Outcome> failures = new ArrayList<>();
     private final Set<String> noted = new TreeSet<>();
+
+    /** They take back the notes of a revocation that no broker has made, so that its user is not refused. */
+    private final List<Runnable> withdrawals = new ArrayList<>();
 
     ReturnGuard(ChangePlan plan, ClusterCatalog catalog) {
         this.plan = plan;
@@ -88,12 +92,21 @@ final class ReturnGuard {
     /** Any other change is noted only once a broker has made it. */
     List<Outcome> afterChange(List<Outcome> outcomes) {
         if (outcomes.stream().noneMatch(Outcome::ok)) {
+            if (revokes && isRefusedByAll(outcomes)) {
+                withdrawals.forEach(Runnable::run);
+            }
             return outcomes;
         }
         boolean isRecorded = catalog.unrecorded() == unrecordedBefore;
         absent.stream()
                 .filter(name -> !revokes || (!isRecorded && catalog.reaches(name)))
                 .forEach(name -> guard(name, isRecorded && catalog.reaches(name)));
+        if (isRecorded && plan.shared() != null && plan.shared().subject() == null) {
+            absent.stream()
+                    .filter(name -> members.isMember(name) && catalog.reaches(name))
+                    .findFirst()
+                    .ifPresent(name -> new Stamps(members).noteChange(name, catalog.millis()));
+        }
         if (revokes) {
             // Its master is down or frozen, and a group may be removed before the command is repeated.
             outcomes.stream()
@@ -106,6 +119,16 @@ final class ReturnGuard {
             noted.forEach(this::noteRecorded);
         }
         return Stream.concat(outcomes.stream(), failures.stream()).toList();
+    }
+
+    /** After any other failure, a broker may have made the change. */
+    private boolean isRefusedByAll(List<Outcome> outcomes) {
+        return !catalog.hasRecorded()
+                && survey.value().keySet().stream()
+                        .allMatch(broker -> outcomes.stream()
+                                .anyMatch(outcome -> outcome.target().equals(broker.name())
+                                        && (outcome.code() == ResponseCode.NO_PERMISSION
+                                                || outcome.code() == ResponseCode.INVALID_PARAMETER)));
     }
 
     /** Lets the group refuse the user even if all stores with the change are lost. The change may have ended the caller's right to note that. */
@@ -162,6 +185,10 @@ final class ReturnGuard {
     private void noteChanged(GroupNotes notes, String key) {
         String name = notes.broker();
         try {
+            if (revokes) {
+                String earlier = notes.read(NoteKeys.changed(name)).get(key);
+                withdrawals.add(() -> notes.withdraw(key, catalog.millis(), earlier));
+            }
             notes.put(NoteKeys.changed(name), key, catalog.millis(), revokes ? Integer.MAX_VALUE : MAX_NOTES);
         } catch (AdminException failure) {
             if (revokes) {

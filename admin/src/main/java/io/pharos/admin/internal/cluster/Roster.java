@@ -317,6 +317,7 @@ public record Roster(
         if (!isOutdated) {
             new GroupNotes(this, name).clearRemovals();
         }
+        new Stamps(this).noteRemoval(name);
         set(name, isOutdated ? State.OUTDATED : State.RETIRED);
         return isOutdated;
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.catchup.CatchUp;
+import io.pharos.admin.internal.catchup.Conflicts;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
@@ -11,6 +12,7 @@ import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.Report;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
 import java.util.ArrayList;
@@ -34,7 +36,10 @@ final class DriftChecks {
                 .filter(group -> isRefused(roster, group))
                 .forEach(group -> findings.add(outdated(roster, group)));
         masters.forEach((master, report) -> {
-            if (report.behind() != null) {
+            List<Finding> conflicts = report.hasConflicts() ? conflicts(master) : List.of();
+            if (!conflicts.isEmpty()) {
+                findings.addAll(conflicts);
+            } else if (report.behind() != null) {
                 findings.add(new Finding(
                         Finding.Check.DRIFT,
                         master.name(),
@@ -59,6 +64,19 @@ final class DriftChecks {
                         Collectors.mapping(master -> requireNonNull(masters.get(master)), Collectors.toList())))
                 .forEach((name, reports) -> findings.addAll(settings(name, reports)));
         return findings;
+    }
+
+    /** Without the right to list topics, the caller gets only the finding that the group is behind. */
+    private static List<Finding> conflicts(BrokerClient master) {
+        return AdminClient.attempt(new Conflicts(master), Conflicts::list).value().orElse(List.of()).stream()
+                .limit(MAX_STEPS)
+                .map(conflict -> new Finding(
+                        Finding.Check.DRIFT,
+                        master.name(),
+                        "is behind the cluster: " + conflict.describe(),
+                        "run 'pharos broker resolve " + master.name() + " " + conflict.arguments()
+                                + " --keep', or the same with --apply"))
+                .toList();
     }
 
     /** Whether a group runs with a store that waits for its undrain. Empty replicas are admitted, and only lack a master. */

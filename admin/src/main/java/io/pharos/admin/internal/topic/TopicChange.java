@@ -11,18 +11,41 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Topic settings to apply. A null value keeps the current setting, or the default for a new topic. */
+/**
+ * Topic settings to apply. A null value keeps the current setting, or the default for a new topic.
+ *
+ * @param confirmed the catalog's fields for which the operator has agreed to lose messages, also on a group that is down
+ */
 public record TopicChange(
         @Nullable Integer readQueues,
         @Nullable Integer writeQueues,
         @Nullable Integer permission,
         @Nullable Boolean ordered,
-        Map<String, String> attributes) {
+        Map<String, String> attributes,
+        List<String> confirmed) {
     public static final int MAX_QUEUES = 65_535;
 
     public TopicChange {
         checkQueues(readQueues);
         checkQueues(writeQueues);
+    }
+
+    public TopicChange(
+            @Nullable Integer readQueues,
+            @Nullable Integer writeQueues,
+            @Nullable Integer permission,
+            @Nullable Boolean ordered,
+            Map<String, String> attributes) {
+        this(readQueues, writeQueues, permission, ordered, attributes, List.of());
+    }
+
+    /** With what the operator was asked, and has agreed to. */
+    public TopicChange confirming(boolean hidesQueues, boolean expiresMessages) {
+        List<String> fields = Stream.concat(
+                        Stream.of(ChangeTag.READ_QUEUES).filter(field -> hidesQueues),
+                        Stream.of(ChangeTag.RETENTION).filter(field -> expiresMessages))
+                .toList();
+        return new TopicChange(readQueues, writeQueues, permission, ordered, attributes, fields);
     }
 
     public boolean isEmpty() {
@@ -64,11 +87,12 @@ public record TopicChange(
     /** The names of the settings that it gives. */
     List<String> fields() {
         return Stream.of(
-                        Stream.ofNullable(readQueues).map(given -> "readQueueNums"),
+                        Stream.ofNullable(readQueues).map(given -> ChangeTag.READ_QUEUES),
                         Stream.ofNullable(writeQueues).map(given -> "writeQueueNums"),
                         Stream.ofNullable(permission).map(given -> "perm"),
                         Stream.ofNullable(ordered).map(given -> "order"),
-                        attributes.keySet().stream().map(ChangeTag::fieldOfAttribute))
+                        attributes.keySet().stream().map(ChangeTag::fieldOfAttribute),
+                        confirmed.stream().map(field -> ChangeTag.CONFIRMED + field))
                 .flatMap(names -> names)
                 .toList();
     }

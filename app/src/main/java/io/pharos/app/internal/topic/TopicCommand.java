@@ -140,7 +140,8 @@ public final class TopicCommand extends CommandGroup {
             }
             TopicAdmin topics = new TopicAdmin(admin());
             List<String> risks = new ArrayList<>();
-            if (topics.removesReadQueues(scope.get(), topic, change)) {
+            boolean hidesQueues = topics.removesReadQueues(scope.get(), topic, change);
+            if (hidesQueues) {
                 risks.add("remove read queues of " + topic + ", which hides their messages from consumers");
             }
             if (topics.movesKeys(scope.get(), topic, change)) {
@@ -155,7 +156,8 @@ public final class TopicCommand extends CommandGroup {
             if (!risks.isEmpty()) {
                 confirm(String.join(", and ", risks));
             }
-            return output().outcomes(topics.update(scope.get(), topic, change));
+            return output().outcomes(
+                            topics.update(scope.get(), topic, change.confirming(hidesQueues, !losses.isEmpty())));
         }
     }
 

@@ -18,6 +18,7 @@ import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.Poller;
+import io.pharos.app.fixture.ManualPage;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.base.Clock;
@@ -42,6 +43,7 @@ import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -560,7 +562,9 @@ class CatalogTest {
 
         assertThatThrownBy(() -> Messages.send(new BrokerClient(client("shop", "shop-secret"), b.ref()), "orders", "m"))
                 .hasMessageContaining("user shop has changed");
-        assertThat(output("doctor")).contains("b: is behind the cluster: user shop");
+        assertThat(output("doctor"))
+                .contains("b: is behind the cluster: user shop", "cannot fetch from a", "brokerAllow")
+                .doesNotContain("delete the user");
 
         cluster.nameServer(1).stop();
         var unused = ClusterCatalog.sync(b);
@@ -569,9 +573,27 @@ class CatalogTest {
     }
 
     @Test
+    void refusedCommandLocksNobodyOutAndLeavesAnEarlierNote() throws Exception {
+        stopGroup("b");
+        ok("acl revoke shop Topic:orders");
+        String notes = output("kv list PHAROS_CHANGED_b");
+        cluster.fails("user update admin --disable" + credentials);
+        cluster.fails("acl grant shop Pub Topic:orders --from nowhere -y" + credentials);
+        assertThat(output("kv list PHAROS_CHANGED_b")).isEqualTo(notes);
+        stopGroup("a");
+
+        startGroup("b");
+
+        assertThat(sends(b, "admin", "admin-secret")).isTrue();
+        assertWithheld(b, "shop");
+    }
+
+    @Test
     void refusedChangeLocksNobodyOutInALaterOutage() throws Exception {
         stopGroup("b");
-        cluster.fails("user update admin --disable" + credentials);
+        // A command that is killed leaves such a note.
+        ok("kv put PHAROS_CHANGED_b " + NoteKeys.of(CatalogKind.USER, "admin") + " "
+                + status(a).nextMillis());
         long before = status(a).digest();
         startGroup("b");
         await().ignoreExceptions().until(() -> status(a).digest() != before);
@@ -585,7 +607,7 @@ class CatalogTest {
 
     @Test
     void creationDuringAnOutageKeepsTheRetentionOfAnExistingTopic() throws Exception {
-        ok("topic create archive --broker b --retention 30d");
+        ok("topic create archive --broker b --ordered --retention 30d");
         Map<String, String> before = b.topics().get("archive").attributes();
         stopGroup("b");
         ok("topic create archive --retention 1h");
@@ -594,7 +616,7 @@ class CatalogTest {
 
         await().ignoreExceptions().until(() -> status(b).digest() == status(a).digest());
         assertThat(b.topics().get("archive").attributes()).isEqualTo(before);
-        assertThat(output("doctor")).contains("[drift]", "archive");
+        assertThat(output("doctor")).contains("[drift]", "archive", "ordered is false on a and true on b");
     }
 
     @Test
@@ -729,15 +751,130 @@ class CatalogTest {
     }
 
     @Test
-    void messagesFromAfterAMissedDeletionStay() throws Exception {
-        Messages.send(b, "orders", "deleted");
-        ChangeTag deletion = tag();
-        cluster.advanceWallClock(Duration.ofSeconds(1));
+    void topicThatWasServedWithoutItsDeletionWaitsForADecision() throws Exception {
+        ok("topic create other -q 1", "topic create idle -q 1");
+        List<String> topics = List.of("orders", "other", "idle");
+        topics.forEach(topic -> Messages.send(b, topic, "deleted"));
+        stopGroup("b");
+        topics.forEach(topic -> ok("topic delete " + topic + " -y --keep-rights", "topic create " + topic + " -q 1"));
+        topics.forEach(topic -> ok("kv delete PHAROS_CHANGED_b TOPIC:" + topic + " -y"));
+        stopGroup("a");
+        startGroup("b");
         Messages.send(b, "orders", "acknowledged later");
-        a.call(deletion.addTo(new DeleteTopicInBroker("orders")));
+        Messages.send(b, "other", "acknowledged later");
+        stopGroup("b");
+        startGroup("a");
+        int metricsPort = TestPorts.reserve();
+        startGroup("b", "metricsPort=" + metricsPort);
 
-        await().until(() -> status(b).digest() == status(a).digest());
-        assertThat(b.ranges("orders", 1)).containsExactly(new QueueRange(1, 2));
+        await().untilAsserted(() -> assertThat(output("doctor"))
+                .contains(
+                        "the deletion of topic orders waits for a decision",
+                        "--apply deletes it with its 2 messages; --keep keeps its 2 messages",
+                        "'pharos broker resolve b --topic orders --keep'"));
+        try (InputStream metrics = URI.create("http://127.0.0.1:" + metricsPort + "/metrics")
+                .toURL()
+                .openStream()) {
+            assertThat(new String(metrics.readAllBytes(), UTF_8))
+                    .contains("pharos_catalog_conflicts{change=\"the deletion of topic orders\"");
+        }
+        assertThatThrownBy(() -> Messages.send(b, "orders", "closed")).hasMessageContaining("has changed");
+        assertThat(Messages.read(b, "idle", 0)).isEmpty();
+        assertThat(output("broker resolve b -o json"))
+                .contains("orders", "other")
+                .doesNotContain("idle");
+        cluster.expect(2, "broker resolve b --apply" + credentials);
+        assertThat(cluster.fails("broker resolve b --group orders --apply -y" + credentials))
+                .contains("no such change");
+
+        List<String> typed = new ManualPage("cluster/catalog.md")
+                .blocks("A change that waits for a decision", "sh").stream()
+                        .map(line -> line.strip().substring("pharos ".length()).replace("broker-b", "b"))
+                        .toList();
+        assertThat(output(typed.get(0))).contains("--apply deletes it with its 2 messages");
+        ok(typed.get(1), "broker resolve b --apply -y");
+
+        assertThat(Messages.read(b, "orders", 0)).hasSize(2);
+        assertThat(Messages.read(b, "other", 0)).isEmpty();
+        assertThat(sends(b, "shop", "shop-secret")).isTrue();
+        assertThat(output("doctor")).doesNotContain("behind");
+    }
+
+    @Test
+    void namesThatAreRecreatedByApplyAndByAnApplicationNeedNobody() throws Exception {
+        Messages.send(b, "orders", "deleted");
+        b.commit("billing", "orders", 0, 1);
+        ok("topic create declared -q 1");
+        Messages.send(b, "declared", "deleted");
+        stopGroup("b");
+        ok("apply --prune -y -f " + file("empty.yaml", "topics: {}\ngroups: {}\nusers: {}\n"));
+        ok("apply -f "
+                + file(
+                        "again.yaml",
+                        "topics:\n  orders:\n    queues: 1\ngroups:\n  billing: {}\nusers:\n  shop:\n    super: true\n"
+                                + "    secret: {file: " + file("again", "again-secret") + "}\n"));
+        try (PharosAdmin admin = PharosAdmin.builder(cluster.addresses())
+                .credentials("admin", "admin-secret")
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect()) {
+            admin.topics().create("declared", 1, Map.of());
+        }
+        // Its clock is now ahead of the deletions' stamps.
+        cluster.advanceWallClock(Duration.ofMinutes(5));
+        startGroup("b");
+
+        awaitEqual();
+        assertThat(Messages.read(b, "orders", 0)).isEmpty();
+        assertThat(Messages.read(b, "declared", 0)).isEmpty();
+        assertThat(b.offsets().get("billing", "orders", 0)).isNegative();
+        assertThat(sends(b, "shop", "again-secret")).isTrue();
+    }
+
+    @Test
+    void grantReturnsNoRightThatOneGroupHasRevoked() {
+        ok("acl revoke shop Topic:orders --broker a", "acl grant shop Get Topic:orders");
+
+        assertThat(status(a).digest()).isEqualTo(status(b).digest());
+        assertThat(sends(a, "shop", "shop-secret")).isFalse();
+        assertThat(sends(b, "shop", "shop-secret")).isTrue();
+    }
+
+    @Test
+    void changesOfARemovedGroupEndWithItsRemoval() throws Exception {
+        Messages.send(b, "orders", "finished");
+        stopGroup("b");
+        ok("group delete billing -y", "config set fileReservedTime=1 -y");
+        stopGroup("a");
+        startGroup("b");
+        ok("broker remove a -y");
+        await().ignoreExceptions().untilAsserted(() -> b.commit("billing", "orders", 0, 1));
+
+        startGroup("a");
+
+        await().ignoreExceptions().until(() -> status(b).digest() == status(a).digest());
+        assertThat(b.offsets().get("billing", "orders", 0)).isOne();
+        assertThat(b.config().number("fileReservedTime")).isEqualTo(72);
+        assertThat(a.groups()).containsKey("billing");
+        assertThat(output("doctor")).doesNotContain("behind");
+    }
+
+    @Test
+    void laterChangeWinsOverOneWithAClockThatWasAhead() throws Exception {
+        stopGroup("b");
+        cluster.advanceWallClock(Duration.ofMinutes(5));
+        ok("config set maxMsgsNumBatch=7 -y");
+        stopGroup("a");
+        cluster.advanceWallClock(Duration.ofMinutes(-5));
+        startGroup("b");
+        ok("config set maxMsgsNumBatch=9 -y");
+        assertThat(output("kv get PHAROS_STAMPS latest").strip())
+                .as("the stored form, which later releases must read")
+                .matches("\\d{13}");
+
+        startGroup("a");
+
+        await().ignoreExceptions().until(() -> status(b).digest() == status(a).digest());
+        assertThat(List.of(a, b)).allMatch(broker -> broker.config().number("maxMsgsNumBatch") == 9);
     }
 
     @Test

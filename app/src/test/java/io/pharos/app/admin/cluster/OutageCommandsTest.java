@@ -271,6 +271,7 @@ class OutageCommandsTest {
         return List.of(
                 query("00110", "broker copy-metadata a b", ""),
                 query("00110", "broker add b", ""),
+                query("00010", "broker resolve b", "No change waits"),
                 query("00111", "drain a --dry-run", ""),
                 query("11111", "drain status a", ""),
                 query("10000", "undrain a", ""),

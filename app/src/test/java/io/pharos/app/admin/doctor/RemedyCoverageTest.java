@@ -69,6 +69,7 @@ class RemedyCoverageTest {
     /** The tests that follow the remedies which need another kind of cluster or client. */
     private static final Map<String, String> OTHER_TESTS = Map.ofEntries(
             Map.entry("AccessChecks: user rotate", "RemediesTest"),
+            Map.entry("DriftChecks: broker resolve", "CatalogTest"),
             Map.entry("LaneChecks: group update", "LanesTest"),
             Map.entry("LogMismatchException: recover", "RecoveryProceduresTest"),
             Map.entry("MemberChecks: broker remove", "MissedRemovalTest"),

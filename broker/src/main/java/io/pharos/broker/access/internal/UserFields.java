@@ -114,6 +114,41 @@ public final class UserFields {
                 .forEach(field -> wanted.put(field.getKey(), field.getValue()));
     }
 
+    /** Whether a field is that of a right. */
+    public static boolean isRight(String field) {
+        return field.startsWith(RIGHT);
+    }
+
+    /** The value of a right with other actions, which are separated by commas. */
+    public static String withActions(String right, String actions) {
+        String[] value = right.split(" ", 3);
+        return value[0] + " " + actions + " " + value[2];
+    }
+
+    /** Whether two values of a right have the same decision and addresses, so that one can add to the other. */
+    public static boolean areAlike(String one, String other) {
+        String[] first = one.split(" ", 3);
+        String[] second = other.split(" ", 3);
+        return first[0].equals(second[0])
+                && Set.copyOf(first[2].lines().toList())
+                        .equals(Set.copyOf(second[2].lines().toList()));
+    }
+
+    /** The value of a right after a grant. As in the command, it adds to a value that is alike, and replaces any other. */
+    public static String granted(@Nullable String before, String grant) {
+        return before == null || !areAlike(before, grant)
+                ? grant
+                : withActions(
+                        before,
+                        Stream.of(before, grant)
+                                .flatMap(right -> Stream.of(right.split(" ", 3)[1].split(",", -1)))
+                                .map(AclAction::parse)
+                                .distinct()
+                                .sorted()
+                                .map(AclAction::toString)
+                                .collect(Collectors.joining(",")));
+    }
+
     private static boolean grantsNoMore(Map.Entry<String, String> field, @Nullable String other) {
         if (!field.getKey().startsWith(RIGHT)) {
             return Set.of(SUPER, ENABLED).contains(field.getKey()) && !Boolean.parseBoolean(field.getValue());

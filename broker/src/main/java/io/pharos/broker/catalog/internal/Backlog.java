@@ -7,24 +7,33 @@ import io.pharos.broker.access.internal.UserFields;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.ChangeTag;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus.Conflict;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
+import io.pharos.protocol.internal.catalog.ResolveConflict;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
-import io.pharos.protocol.internal.storage.ReserveTime;
+import io.pharos.protocol.internal.group.PurgeTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The entries that other masters have, and that this broker group has not applied. One thread uses it. */
+/** The entries that other masters have, and that this broker group has not applied. One thread uses it, except for {@link #decide}. */
 final class Backlog {
-    private static final String RETENTION = ChangeTag.ATTRIBUTE + ReserveTime.ATTRIBUTE;
+    private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
+    private static final String RETENTION = ChangeTag.RETENTION;
 
     /** A retired group removes no message until its operator brings it back. */
     static final long UNDECIDED = Long.MAX_VALUE;
@@ -33,10 +42,15 @@ final class Backlog {
     private final Recorder recorder;
     private final Catalog catalog;
     private final Tables tables;
+    private final Losses losses;
+    private final BiPredicate<Entry, String> wasServedSince;
     private final SortedMap<Key, List<Item>> items = new TreeMap<>();
+    private final Map<Key, ResolveConflict> decisions = new ConcurrentHashMap<>();
 
     /** Changes up to this stamp are older than the store. */
     private long storeBegan;
+
+    private boolean hasBegun;
 
     private static final class Item {
         private String source;
@@ -44,6 +58,7 @@ final class Backlog {
         private boolean isDisputed;
         private boolean isDue;
         private @Nullable String refusal;
+        private @Nullable Conflict conflict;
 
         Item(String source, Offer offer) {
             this.source = source;
@@ -51,16 +66,24 @@ final class Backlog {
         }
     }
 
-    Backlog(String self, Recorder recorder) {
+    /** {@code wasServedSince} tells whether this group may have served a name after the deletion or the purge in a field of its entry. */
+    Backlog(String self, Recorder recorder, BiPredicate<Entry, String> wasServedSince) {
+        this.wasServedSince = wasServedSince;
         ownNames.add(self);
         this.recorder = recorder;
         catalog = recorder.catalog();
         tables = recorder.tables();
+        losses = new Losses(tables);
     }
 
-    /** Declares the store as new. Of the changes up to a stamp, it gets only what the other groups still agree on, and no topic. */
+    /** Declares the store as new, once. Of the changes up to a stamp, it gets only what the other groups still agree on, and no topic. */
     void beginAfter(long stamp) {
-        storeBegan = stamp;
+        storeBegan = hasBegun ? storeBegan : stamp;
+        hasBegun = true;
+    }
+
+    boolean isOlderThanStore(long stamp) {
+        return stamp <= storeBegan;
     }
 
     /** A change from before a rename lists the group under its former name. */
@@ -101,6 +124,7 @@ final class Backlog {
     void prune() {
         items.forEach((key, known) -> known.removeIf(item -> catalog.get(key).covers(item.offer.entry())));
         items.values().removeIf(List::isEmpty);
+        decisions.keySet().retainAll(items.keySet());
     }
 
     void clear() {
@@ -111,20 +135,45 @@ final class Backlog {
         return items.size();
     }
 
+    /** The highest stamp that is offered for a subject; 0 for none. */
+    long latestOf(Key key) {
+        return items.getOrDefault(key, List.of()).stream()
+                .mapToLong(item -> item.offer.entry().latest())
+                .max()
+                .orElse(0);
+    }
+
+    /** The changes that wait for an operator. */
+    List<Conflict> conflicts() {
+        return due().flatMap(item -> Stream.ofNullable(item.conflict))
+                .distinct()
+                .toList();
+    }
+
+    /** The next {@link #apply} follows this decision. Thread-safe. */
+    void decide(ResolveConflict decision) {
+        decisions.put(new Key(decision.isGroup() ? CatalogKind.GROUP : CatalogKind.TOPIC, decision.name()), decision);
+    }
+
+    private @Nullable ResolveConflict decisionOn(Key key, Conflict conflict) {
+        ResolveConflict decision = decisions.get(key);
+        return decision != null && decision.stamp() == conflict.stamp() ? decision : null;
+    }
+
     private Stream<Item> due() {
         return items.values().stream().flatMap(List::stream).filter(item -> item.isDue);
     }
 
     /**
      * The subjects that clients must not use yet. A refused update, or deletion of a group, stops no client, because it may wait for
-     * consumers to finish. Nor does an update stop the readers of a slave.
+     * consumers to finish. Nor does an update that waits for an operator, or one that a slave lacks.
      */
     Set<Key> withheld(boolean mayApply) {
         return due().filter(item -> item.offer.entry().key().kind() == CatalogKind.USER
                         || (removalsOf(item.offer.entry()).findAny().isPresent()
                                 && (item.refusal == null
                                         || item.offer.entry().key().kind() != CatalogKind.GROUP))
-                        || (mayApply && item.refusal == null))
+                        || (mayApply && item.refusal == null && item.conflict == null))
                 .map(item -> item.offer.entry().key())
                 .collect(Collectors.toSet());
     }
@@ -160,7 +209,8 @@ final class Backlog {
                 }
                 try {
                     synchronized (recorder) {
-                        apply(item, keptUntilMillis);
+                        item.conflict = apply(item, keptUntilMillis);
+                        item.refusal = null;
                     }
                 } catch (RequestFailed refused) {
                     item.refusal = refused.remark();
@@ -171,7 +221,7 @@ final class Backlog {
     }
 
     /** A group that has joined since the deletion has a later incarnation, if any. */
-    private boolean deletes(Entry entry) {
+    boolean deletes(Entry entry) {
         return entry.stampOf(Entry.DELETED)
                         > Math.max(storeBegan, catalog.get(entry.key()).start())
                 && (!entry.key().kind().holdsMessages()
@@ -205,35 +255,82 @@ final class Backlog {
         return items.values().stream().flatMap(List::stream).map(item -> item.offer.entry());
     }
 
-    private void apply(Item item, long keptUntilMillis) {
+    /** Returns what waits for an operator; null for nothing. */
+    private @Nullable Conflict apply(Item item, long keptUntilMillis) {
         Entry offered = item.offer.entry();
         if (keptUntilMillis == UNDECIDED && removalsOf(offered).findAny().isPresent()) {
-            return;
+            return null;
         }
         Key key = offered.key();
         Entry known = catalog.get(key);
-        Entry merged = known.with(offered.fields());
-        if (purges(offered) && ChangeTag.millisOf(offered.stampOf(Entry.PURGED)) >= keptUntilMillis) {
-            tables.purge(key.name(), offered.purgedMillis());
+        boolean purges = purges(offered) && ChangeTag.millisOf(offered.stampOf(Entry.PURGED)) >= keptUntilMillis;
+        boolean deletes = deletes(offered)
+                && (!key.kind().holdsMessages()
+                        || ChangeTag.millisOf(offered.stampOf(Entry.DELETED)) >= keptUntilMillis);
+        String removal = deletes ? Entry.DELETED : Entry.PURGED;
+        if ((deletes || purges)
+                && key.kind().holdsMessages()
+                && tables.read(key) != null
+                && wasServedSince.test(offered, removal)) {
+            Conflict conflict = losses.ofRemoval(offered, removal);
+            ResolveConflict decision = decisionOn(key, conflict);
+            if (decision == null) {
+                return conflict;
+            }
+            deletes &= !decision.keep();
+            purges &= !decision.keep();
+        }
+        if (purges) {
+            tables.purge(key.name(), offered.purgesAll() ? PurgeTopic.ALL - 1 : offered.purgedMillis());
         }
         boolean isKept = false;
-        if (deletes(offered)) {
-            if (ChangeTag.millisOf(offered.stampOf(Entry.DELETED)) < keptUntilMillis
-                    && key.kind().holdsMessages()) {
-                recorder.store(merged);
-                return;
-            }
+        if (deletes) {
             isKept = !tryDelete(offered);
             recorder.store(Entry.empty(key)
                     .with(Map.of(Entry.DELETED, requireNonNull(offered.fields().get(Entry.DELETED)))));
+        } else if (deletes(offered)) {
+            // The operator keeps the earlier incarnation.
+            recorder.store(known.with(offered.fields()));
+            return null;
         }
-        Map<String, String> local = isKept ? null : tables.read(key);
+        return update(item, known, isKept ? null : tables.read(key));
+    }
+
+    /** Sets the fields, except those that would lose messages which nobody has agreed to lose. */
+    private @Nullable Conflict update(Item item, Entry known, @Nullable Map<String, String> local) {
+        Entry offered = item.offer.entry();
+        Key key = offered.key();
+        Entry merged = known.with(offered.fields());
         Map<String, String> wanted =
                 merged.latest() <= storeBegan ? adopted(item, merged) : wanted(item, known, merged, local);
+        Conflict waiting = null;
+        Set<String> lossy = local == null || wanted == null ? Set.of() : lossyFields(item, merged, local, wanted);
+        if (local != null && wanted != null && !lossy.isEmpty()) {
+            Conflict conflict = losses.ofUpdate(merged, lossy, local, wanted);
+            ResolveConflict decision = decisionOn(key, conflict);
+            if (decision == null || decision.keep()) {
+                lossy.forEach(field -> wanted.compute(field, (same, value) -> local.get(field)));
+            }
+            waiting = decision == null ? conflict : null;
+        }
         if (wanted != null && !wanted.equals(local)) {
             tables.write(key, wanted);
         }
-        recorder.store(merged);
+        recorder.store(
+                waiting == null ? merged : known.with(offered.without(lossy).fields()));
+        return waiting;
+    }
+
+    /** The command's own check. It also covers a retention that its source has changed again without the catalog. */
+    private Set<String> lossyFields(Item item, Entry merged, Map<String, String> local, Map<String, String> wanted) {
+        Map<String, String> current = requireNonNullElse(item.offer.current(), wanted);
+        return Losses.FIELDS.stream()
+                .filter(field -> merged.key().kind() == CatalogKind.TOPIC
+                        && !Objects.equals(local.get(field), wanted.get(field)))
+                .filter(field -> merged.unconfirmedFor(field).stream().anyMatch(ownNames::contains)
+                        || (field.equals(RETENTION) && !Objects.equals(current.get(field), wanted.get(field))))
+                .filter(field -> tables.messagesLostBy(merged.key().name(), field, wanted.get(field)) > 0)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**
@@ -242,7 +339,7 @@ final class Backlog {
      */
     private boolean tryDelete(Entry entry) {
         try {
-            tables.delete(entry.key(), ChangeTag.millisOf(entry.stampOf(Entry.DELETED)));
+            tables.delete(entry.key());
             return true;
         } catch (RequestFailed refused) {
             if (entry.key().kind() == CatalogKind.GROUP
@@ -272,22 +369,47 @@ final class Backlog {
             return null;
         }
         boolean isWhole = local == null || (isRecreated && key.kind() == CatalogKind.USER);
-        Set<String> names = merged.changedSince(isWhole ? Entry.empty(key) : known);
-        Map<String, String> base = !isWhole ? local : merged.isComplete() ? null : current;
-        Map<String, String> wanted = merged.applyTo(requireNonNullElse(base, Map.of()), names);
-        if (key.kind() == CatalogKind.USER && names.contains(UserFields.SECRET)) {
-            wanted.put(UserFields.SEALED, current == null ? "" : current.getOrDefault(UserFields.SEALED, ""));
-        } else if (key.kind() == CatalogKind.TOPIC && local != null && isRecreated) {
-            // The operator has not seen this broker's topic, so its messages must stay readable, and must not expire.
-            ConfigFields.keepReadQueues(local, wanted);
-            wanted.compute(RETENTION, (name, offered) -> local.get(name));
+        Entry applied = isWhole ? Entry.empty(key) : known;
+        Set<String> names = merged.changedSince(applied);
+        Map<String, String> base =
+                requireNonNullElse(!isWhole ? local : merged.isComplete() ? null : current, Map.of());
+        // Otherwise the source's values lack a change that this group has.
+        Map<String, String> source = item.offer.entry().covers(merged) ? current : null;
+        if (key.kind() == CatalogKind.USER) {
+            names.removeIf(UserFields::isRight);
+            Map<String, String> user = merged.applyTo(base, names);
+            RightChanges.repeat(applied, merged, user, source);
+            if (names.contains(UserFields.SECRET)) {
+                user.put(UserFields.SEALED, current == null ? "" : current.getOrDefault(UserFields.SEALED, ""));
+            }
+            if (source != null) {
+                UserFields.keepRevocations(source, user, name -> isWhole || names.contains(name));
+            }
+            return user;
         }
-        if (key.kind() == CatalogKind.USER
-                && current != null
-                && item.offer.entry().covers(merged)) {
-            UserFields.keepRevocations(current, wanted, name -> isWhole || names.contains(name));
+        if (key.kind() == CatalogKind.TOPIC && !isWhole && isRecreated) {
+            // The command would have left this broker's topic as it is.
+            LOG.warn("existing topic keeps its settings, see 'pharos doctor' topic=[{}]", key.name());
+            names.removeIf(name -> !ChangeTag.precedes(merged.start(), merged.stampOf(name)));
+        }
+        if (source == null || item.isDisputed || isWhole) {
+            return merged.applyTo(base, names);
+        }
+        // The source has undone these changes without the catalog.
+        names.removeIf(name -> Objects.equals(source.get(name), base.get(name)));
+        Map<String, String> wanted = merged.applyTo(base, names);
+        if (key.kind() == CatalogKind.SETTING && !names.isEmpty()) {
+            source.forEach((name, present) ->
+                    wanted.merge(name, present, (recorded, same) -> setting(key, recorded, present)));
         }
         return wanted;
+    }
+
+    /** The source's present value, unless that expires messages earlier than any command has asked of this group. */
+    private static String setting(Key key, String recorded, String present) {
+        return key.name().equals(BrokerTables.RESERVED_HOURS) && Losses.hoursOf(present) < Losses.hoursOf(recorded)
+                ? recorded
+                : present;
     }
 
     /** What its source has had and lost, as by {@code mqadmin}, does not come back. */

@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.group.PurgeTopic;
@@ -23,8 +24,11 @@ import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
+import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
+import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.io.StringReader;
@@ -32,8 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,34 +43,23 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The tables of a running broker. Changes go through the handlers of the operators' own requests, with all their checks. Thread-safe. */
 final class BrokerTables implements Tables {
     /** The only field of a setting. */
     static final String VALUE = "value";
 
-    private static final Logger LOG = LoggerFactory.getLogger(BrokerTables.class);
+    /** The setting for the retention of all topics that have none of their own. */
+    static final String RESERVED_HOURS = "fileReservedTime";
+
     private static final long TIMEOUT_SECONDS = 60;
 
     private final CatalogSources sources;
     private final Consumer<String> topicDeleted;
-    private final long startedMillis;
-    private final Set<Key> unserved = ConcurrentHashMap.newKeySet();
 
     BrokerTables(CatalogSources sources, Consumer<String> topicDeleted) {
         this.sources = sources;
         this.topicDeleted = topicDeleted;
-        startedMillis = sources.context().clock().wallMillis();
-    }
-
-    /** Tracks the subjects that no client could use since the start. */
-    void withhold(Set<Key> keys, boolean isStartup) {
-        if (isStartup) {
-            unserved.addAll(keys);
-        }
-        unserved.retainAll(keys);
     }
 
     static Key keyOf(QuotaSubject quota) {
@@ -162,16 +153,16 @@ final class BrokerTables implements Tables {
     }
 
     @Override
-    public void delete(Key key, long millis) {
+    public void delete(Key key) {
         switch (key.kind()) {
             case CLUSTER, SETTING -> {}
             case USER -> serve(UserRequest.of(UserRequest.Kind.DELETE, key.name()));
             case QUOTA -> writeQuota(quotaOf(key), Map.of());
             case GROUP -> {
                 deleteGroup(key.name());
-                deleteTopic(Names.DEAD_LETTERS + key.name(), millis, unserved.contains(key));
+                deleteTopic(Names.DEAD_LETTERS + key.name());
             }
-            case TOPIC -> deleteTopic(key.name(), millis, unserved.contains(key));
+            case TOPIC -> deleteTopic(key.name());
         }
     }
 
@@ -184,24 +175,60 @@ final class BrokerTables implements Tables {
         serve(new DeleteGroup(name, true));
     }
 
-    /** A broker that could not know of the deletion may have acknowledged messages since. Those stay, and so does their topic. */
-    private void deleteTopic(String topic, long millis, boolean isUnserved) {
-        if (sources.topics().find(topic) == null) {
-            return;
-        }
-        if (hasLaterMessages(topic, millis, isUnserved)) {
-            purge(topic, millis);
-            LOG.warn("deleted topic kept, because it has messages from after its deletion topic=[{}]", topic);
-        } else {
+    private void deleteTopic(String topic) {
+        if (sources.topics().find(topic) != null) {
             serve(new DeleteTopicInBroker(topic));
             topicDeleted.accept(topic);
         }
     }
 
-    private boolean hasLaterMessages(String topic, long millis, boolean isUnserved) {
-        // Without clients, only timers from before the deletion have added messages in this run.
-        long servedUntil = isUnserved ? Math.max(startedMillis, millis + 1) : PurgeTopic.ALL;
-        return !cuts(topic, servedUntil).equals(cuts(topic, millis + 1));
+    @Override
+    public long messages(Key key) {
+        String topic = key.kind() == CatalogKind.GROUP ? Names.DEAD_LETTERS + key.name() : key.name();
+        return sources.topics().find(topic) == null ? 0 : count(cuts(topic, PurgeTopic.ALL).stream());
+    }
+
+    @Override
+    public long messagesLostBy(String topic, String field, @Nullable String value) {
+        TopicConfig config = sources.topics().find(topic);
+        if (config == null) {
+            return 0;
+        } else if (field.equals(ChangeTag.READ_QUEUES)) {
+            return count(cuts(topic, PurgeTopic.ALL).stream()
+                    .limit(config.readQueues())
+                    .skip(value == null ? config.readQueues() : Integer.parseInt(value)));
+        }
+        long hours = effectiveHours(Losses.hoursOf(value));
+        long cutoff = sources.context().clock().wallMillis() - ReserveTime.toMillis(hours);
+        return hours >= effectiveHours(ReserveTime.hoursOf(config)) || cutoff <= 0
+                ? 0
+                : count(cuts(topic, cutoff).stream());
+    }
+
+    private long effectiveHours(long hours) {
+        return hours == ReserveTime.DEFAULT ? Losses.hoursOf(settings().get(RESERVED_HOURS)) : hours;
+    }
+
+    private static long count(Stream<PurgeTopic.Cut> cuts) {
+        return cuts.mapToLong(cut -> cut.to() - cut.from()).sum();
+    }
+
+    /** Whether a topic has a message at or after an offset of the commit log. One that cannot be read counts as such. */
+    boolean hasMessagesFrom(String topic, long physicalOffset) {
+        MessageStore store = sources.storage().store();
+        try {
+            for (int queueId = 0; queueId < store.queueIdLimit(topic); queueId++) {
+                long end = store.maxOffset(topic, queueId);
+                if (end > store.minOffset(topic, queueId)
+                        && store.entries(topic, queueId, end - 1, 1).stream()
+                                .anyMatch(last -> last.physicalOffset() >= physicalOffset)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException unreadable) {
+            return true;
+        }
     }
 
     @Override
@@ -211,29 +238,34 @@ final class BrokerTables implements Tables {
         }
     }
 
-    private static Key keyOf(Removal removal) {
+    static Key keyOf(Removal removal) {
         return new Key(removal.isGroup() ? CatalogKind.GROUP : CatalogKind.TOPIC, removal.name());
     }
 
-    void repeat(Removal removal) {
-        if (removal.isPurge()) {
-            purge(removal.name(), removal.millis());
-        } else {
-            delete(keyOf(removal), removal.millis());
-        }
+    /** Repeats a removal that Pharos 1.2.0 has recorded. */
+    void repeat(Removal recorded) {
+        effectOf(recorded).ifPresent(removal -> {
+            if (removal.isPurge()) {
+                purge(removal.name(), removal.millis());
+            } else {
+                delete(keyOf(removal));
+            }
+        });
     }
 
-    /** What {@link #repeat} would do here; empty for nothing. */
+    /** What {@link #repeat} would do; empty for nothing. Such a record has only a time, and may have outlasted its topic. */
     Optional<Removal> effectOf(Removal removal) {
         String name = removal.name();
-        Key key = keyOf(removal);
-        if (read(key) == null) {
+        if (read(keyOf(removal)) == null) {
             return Optional.empty();
-        } else if (key.kind() == CatalogKind.GROUP
-                || (!removal.isPurge() && !hasLaterMessages(name, removal.millis(), unserved.contains(key)))) {
+        } else if (removal.isGroup()) {
             return Optional.of(removal);
         }
-        return cuts(name, removal.millis() + 1).stream().allMatch(cut -> cut.from() == cut.to())
+        List<PurgeTopic.Cut> earlier = cuts(name, removal.millis() + 1);
+        if (!removal.isPurge() && earlier.equals(cuts(name, PurgeTopic.ALL))) {
+            return Optional.of(removal);
+        }
+        return count(earlier.stream()) == 0
                 ? Optional.empty()
                 : Optional.of(new Removal(false, name, true, removal.millis()));
     }

@@ -65,7 +65,8 @@ final class Calls {
                 address -> request,
                 GRACE);
         responses.forEach((address, response) -> {
-            if (response.code() == ResponseCode.NO_PERMISSION) {
+            if (response.code() == ResponseCode.NO_PERMISSION
+                    || response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 deniedNanos.put(address + kind, now);
             }
         });

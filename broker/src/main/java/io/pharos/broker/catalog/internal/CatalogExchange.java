@@ -2,13 +2,17 @@ package io.pharos.broker.catalog.internal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pharos.broker.catalog.internal.ExchangeState.Coverage;
+import io.pharos.broker.catalog.internal.ExchangeState.Peers;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
-import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.ResolveConflict;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -16,12 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One broker's rounds of pulling and applying what it lacks. One thread runs them, and any thread reads their result. */
+/**
+ * One broker's rounds of pulling and applying what it lacks. It does the I/O for an {@link ExchangeState}. One thread runs the rounds,
+ * and any thread reads their result.
+ */
 final class CatalogExchange {
     private static final Logger LOG = LoggerFactory.getLogger(CatalogExchange.class);
     private static final Duration REGISTRATION = Duration.ofSeconds(2);
@@ -29,44 +38,36 @@ final class CatalogExchange {
     /** Bounds the memory of a broker that is far behind. It fetches the rest in later rounds. */
     private static final int MAX_BACKLOG = 10_000;
 
-    /** After this many rounds without a response from any registered master, the broker counts as cut off. */
-    private static final int MAX_UNANSWERED_ROUNDS = 20;
-
     private final CatalogSources sources;
     private final Catalog catalog;
     private final ClusterDirectory directory;
+    private final ClusterView view;
     private final PeerMasters peers;
     private final Backlog backlog;
     private final BrokerTables tables;
     private final ChangeNotes notes;
     private final EarlierRecords records;
+    private final ServedNames served;
+    private final RemovalCheck removals;
+    private final RemovedSources removed;
 
     /** The notes from before a rename are under the group's former name. */
     private List<String> namespaces = List.of();
 
-    private boolean hasLoadedRecords;
-    private boolean hasReachedPeer;
+    /** The end of the commit log when the previous round began. */
+    private long previousLogEnd;
 
-    /** Whether this broker has compared its catalog with all members since it has read its latest note. */
-    private boolean hasReachedAll;
+    /** What the previous round has withheld. */
+    private Set<Key> closed = Set.of();
 
-    /** Whether this slave leaves it to its master to withhold what its earlier records name. That ends with its promotion. */
-    private boolean reliesOnMaster;
-
-    private int unansweredRounds;
-    private boolean hasCompared;
-    private List<String> foreign = List.of();
-
-    /** Whether nobody can tell this broker what its earlier records mean, so that it serves as the build that has left them. */
-    private boolean ignoresRecords;
-
-    private boolean awaitsOperator;
-    private volatile boolean repeatsRemovals;
+    private volatile ExchangeState state;
+    private volatile Standing standing = Standing.CURRENT;
     private volatile Pending pending = new Pending(List.of(), List.of(), false);
+    private volatile long[] noteMillis = {};
     private volatile boolean isAlone;
-    private volatile Set<Key> withheld = Set.of();
-    private volatile Set<String> topicsToKeep = Set.of();
-    private volatile List<String> problems = List.of();
+
+    /** Whether the operator of this retired group has let it repeat its removals. */
+    private volatile boolean repeatsRemovals;
 
     /**
      * What waits for the operator of a retired group.
@@ -77,8 +78,8 @@ final class CatalogExchange {
 
     /** Why a round runs. */
     enum Cause {
-        /** The port is not open yet, so the round only finds out what to withhold. */
-        STARTUP,
+        /** The broker is about to open its port or to register, so the round only finds out what to withhold. */
+        PREPARATION,
         /** A command or a new master waits for it. */
         DEMAND,
         TIMER
@@ -90,38 +91,64 @@ final class CatalogExchange {
         this.tables = tables;
         sources = directory.sources();
         catalog = recorder.catalog();
-        backlog = new Backlog(sources.self(), recorder);
+        view = new ClusterView(directory);
         notes = new ChangeNotes(sources.self(), recorder);
         records = new EarlierRecords(directory, peers, recorder, tables);
+        served = new ServedNames(sources.storeDirectory());
+        removals = new RemovalCheck(sources.self(), served, notes);
+        backlog = new Backlog(sources.self(), recorder, this::wasServedSince);
+        removed = new RemovedSources(sources.self(), recorder, backlog);
+        state = ExchangeState.starting(sources.nowNanos());
     }
 
-    /** The subjects that have changed, and that this broker would serve wrongly. */
-    Set<Key> withheld() {
-        return withheld;
+    /** An undrain has shown its operator the removals. */
+    private boolean wasServedSince(Entry entry, String field) {
+        return !(repeatsRemovals && view.isOutdated()) && removals.wasServedSince(entry, field);
     }
 
-    /** The topics that must not expire, because a change that is not applied yet may lengthen their retention. */
-    Set<String> topicsToKeep() {
-        return topicsToKeep;
+    ExchangeState state() {
+        return state;
     }
 
-    /** Why the group stays behind, with a line for each cause. */
-    List<String> problems() {
-        return problems;
+    synchronized void advance(UnaryOperator<ExchangeState> transition) {
+        state = transition.apply(state);
+    }
+
+    Standing standing() {
+        return standing;
+    }
+
+    ServedNames served() {
+        return served;
+    }
+
+    boolean isStranger() {
+        return view.isStranger();
     }
 
     /** Whether the name servers have last listed no other group, and nothing waits for one. */
     boolean isAlone() {
-        return isAlone && withheld.isEmpty();
+        return isAlone && standing.withheld().isEmpty() && !served.isRecording();
     }
 
     Pending pending() {
         return pending;
     }
 
-    /** The operator has decided, so removals no longer wait in this run. */
+    /** The time for the stamp of the next change. It exceeds those of the changes that this group has, or knows that it lacks. */
+    long nextMillis() {
+        return ChangeTag.after(
+                Math.max(sources.context().clock().wallMillis(), ChangeTag.millisOf(catalog.latest()) + 1),
+                LongStream.of(noteMillis));
+    }
+
+    /** The operator has decided, so removals no longer wait for an undrain in this run. */
     void repeatRemovals() {
         repeatsRemovals = true;
+    }
+
+    void decide(ResolveConflict decision) {
+        backlog.decide(decision);
     }
 
     /** See {@link ChangeNotes#repeated}. */
@@ -129,142 +156,153 @@ final class CatalogExchange {
         notes.repeated(user, keys);
     }
 
-    /** Returns whether a name server has responded. */
-    boolean run(Cause cause) {
-        if (!sources.canExchange()) {
-            return false;
+    /** Stores the names that were served since the last round. Thread-safe. */
+    void collectServed() {
+        served.collect(key -> tables.read(key) != null, notes.subjects());
+    }
+
+    void run(Cause cause) {
+        if (!sources.canExchange() || view.isStranger()) {
+            return;
         }
+        long beganNanos = sources.nowNanos();
+        long logEnd = sources.storage().store().logEnd();
+        collectServed();
         backlog.markDue();
-        Optional<Map<String, String>> listed = directory.masters();
-        Map<String, String> masters = listed.orElseGet(TreeMap::new);
-        boolean hasOwnMaster = masters.values().removeIf(sources.self()::equals) && !sources.isMaster();
-        isAlone = listed.isPresent() && masters.isEmpty() && catalog.latest() == 0;
-        if (cause != Cause.STARTUP && sources.isMaster()) {
+        ClusterDirectory.Listing listing = directory.listing();
+        Map<String, String> masters = listing.masters();
+        boolean hasOtherMaster = masters.values().removeIf(sources.self()::equals);
+        if (listing.hasAny()) {
+            view.refresh(hasOtherMaster && sources.isMaster());
+        } else {
+            view.lost();
+        }
+        if (view.isStranger()) {
+            standing = new Standing(standing.withheld(), Set.of(), List.of(ClusterView.STRANGER), List.of());
+            return;
+        }
+        isAlone = listing.hasAny() && masters.isEmpty() && catalog.latest() == 0;
+        boolean applies = cause != Cause.PREPARATION && sources.isMaster();
+        if (applies) {
             notes.markRepeated();
         }
-        if (listed.isPresent()) {
+        if (listing.hasAny()) {
             readNotes();
         }
         // A slave gets the changes from its master's log, but compares too, because that log may not reach it.
-        Map<String, Page> pages = pull(masters, cause);
-        hasReachedPeer |= !pages.isEmpty()
-                || masters.values().stream().anyMatch(peers::isPaused)
-                || (hasOwnMaster && cause == Cause.TIMER);
-        boolean followsOwnMaster = hasOwnMaster && cause == Cause.TIMER;
-        boolean areAll =
-                hasReachedPeer && (!notes.isEmpty() || !records.isEmpty()) && areAllMembers(masters, pages.keySet());
-        hasReachedAll |= areAll;
-        if (reliesOnMaster && sources.isMaster()) {
-            ignoresRecords = false;
-        }
-        reliesOnMaster = followsOwnMaster || (reliesOnMaster && !sources.isMaster());
-        ignoresRecords = followsOwnMaster || (pages.isEmpty() && (ignoresRecords || areAll));
-        unansweredRounds = sources.isMaster()
-                        && pages.isEmpty()
-                        && masters.values().stream().anyMatch(peers::isFollower)
-                ? unansweredRounds + 1
-                : 0;
-        foreign = masters.values().stream().filter(peers::isForeign).toList();
+        Map<String, String> reached = pull(masters, cause);
+        boolean followsOwnMaster = hasOtherMaster && !sources.isMaster() && cause == Cause.TIMER;
+        boolean areAll = (!notes.isEmpty() || !records.isEmpty()) && areAllMembers(reached.values());
+        ExchangeState.Comparison comparison = new ExchangeState.Comparison(
+                outcome(masters.values(), reached), areAll, sources.isMaster(), followsOwnMaster);
+        advance(before -> before.compared(comparison));
         backlog.prune();
         if (followsOwnMaster && catalog.latest() == 0) {
             // Its master keeps no catalog, so the entries would never arrive.
             backlog.clear();
         }
-
-        if (cause != Cause.STARTUP && sources.isMaster()) {
-            masters.keySet().retainAll(pages.keySet());
-            catchUp(masters, areAll);
-            if (listed.isPresent()) {
+        checkServed(listing, reached, beganNanos);
+        previousLogEnd = logEnd;
+        if (applies) {
+            catchUp(reached, areAll && state.coverage() == Coverage.ALL);
+            if (listing.hasAny()) {
                 notes.nextToDelete().forEach(note -> directory.deleteNote(notes.namespace(), note));
             }
-            pending = awaitsOperator
-                    ? new Pending(
-                            backlog.entries().toList(),
-                            Stream.concat(backlog.entries().flatMap(backlog::removalsOf), records.removals())
-                                    .toList(),
-                            notes.isEmpty() || (areAll && !pages.isEmpty()))
-                    : new Pending(List.of(), List.of(), notes.isEmpty() && records.isEmpty());
         }
-        publish(cause == Cause.STARTUP || sources.isMaster());
-        tables.withhold(withheld, cause == Cause.STARTUP);
-        return listed.isPresent();
+        publish(cause == Cause.PREPARATION || sources.isMaster(), masters, reached);
+        advance(before -> before.finished(listing.hasAny(), cause != Cause.TIMER, beganNanos));
+    }
+
+    private Peers outcome(Collection<String> listed, Map<String, String> reached) {
+        if (!reached.isEmpty()) {
+            return Peers.SENT_CATALOG;
+        } else if (listed.stream().anyMatch(peers::isPaused)) {
+            return Peers.REFUSED;
+        }
+        return listed.stream().anyMatch(peers::isFollower) ? Peers.UNRESPONSIVE : Peers.ABSENT;
     }
 
     /** In every round, because a broker does not know that it was frozen or cut off, and has counted as down. */
     private void readNotes() {
         if (namespaces.isEmpty()) {
-            namespaces = directory.ownNames().map(NoteKeys::changed).toList();
+            namespaces =
+                    directory.ownNames(view.roster()).map(NoteKeys::changed).toList();
         }
         Map<String, Long> listed = new TreeMap<>();
         namespaces.forEach(namespace ->
                 directory.notes(namespace).forEach((note, millis) -> listed.merge(note, millis, Math::max)));
         if (notes.update(listed)) {
-            hasReachedAll = false;
+            advance(ExchangeState::noted);
             matchNotes();
             // The rest of the round may wait for a master that does not respond.
-            alsoWithhold(Stream.concat(doubted(), notes.missing().map(ChangeNotes.Missing::user)));
+            standing = standing.withholding(
+                    Stream.concat(doubted(), notes.missing().map(ChangeNotes.Missing::user)));
         }
-        if (!hasLoadedRecords) {
-            hasLoadedRecords = true;
-            records.load();
-        }
+        noteMillis = listed.values().stream().mapToLong(Long::longValue).toArray();
+        records.load();
     }
 
     private void matchNotes() {
         notes.match(notes.isEmpty() ? Stream.empty() : tables.keys());
     }
 
-    private void alsoWithhold(Stream<Key> keys) {
-        withheld = Stream.concat(withheld.stream(), keys).collect(Collectors.toUnmodifiableSet());
-    }
-
     /** The noted subjects whose change a member may have. The groups that respond may have been down too. */
     private Stream<Key> doubted() {
-        return hasReachedAll ? Stream.empty() : notes.unapplied();
+        return state.coverage() == Coverage.ALL ? Stream.empty() : notes.unapplied();
     }
 
-    /** False if no name server responds. */
-    private boolean areAllMembers(Map<String, String> masters, Set<String> responding) {
-        List<String> reached = responding.stream()
-                .map(address -> requireNonNull(masters.get(address)))
-                .toList();
-        Map<String, RosterEntry> roster = directory.roster();
-        return !roster.isEmpty()
-                && roster.values().stream()
-                        .filter(group -> group.state() == RosterEntry.State.MEMBER)
-                        .map(RosterEntry::name)
-                        .allMatch(name -> name.equals(sources.self())
-                                || reached.contains(name)
-                                || (peers.isPaused(name) && !Members.isStoredFollower(catalog, name)));
+    /** False without a roster. */
+    private boolean areAllMembers(Collection<String> reached) {
+        return !view.roster().isEmpty() && view.members().allMatch(name -> isCovered(name, reached));
     }
 
-    private Map<String, Page> pull(Map<String, String> masters, Cause cause) {
+    private boolean isCovered(String group, Collection<String> reached) {
+        return reached.contains(group) || (peers.isPaused(group) && !Members.isStoredFollower(catalog, group));
+    }
+
+    /** Returns the masters that have responded. The changes of a store that the roster has not confirmed are not fetched. */
+    private Map<String, String> pull(Map<String, String> masters, Cause cause) {
         Map<String, Page> pages = peers.poll(masters);
-        boolean isFirst = !hasCompared && !pages.isEmpty();
-        if (isFirst && sources.nameServers().store().isNew() && catalog.latest() == 0) {
+        Map<String, String> reached = new TreeMap<>(masters);
+        reached.keySet().retainAll(pages.keySet());
+        if (!pages.isEmpty() && sources.nameServers().store().isNew() && catalog.latest() == 0) {
             backlog.beginAfter(
                     pages.values().stream().mapToLong(Page::latest).max().orElse(0));
         }
-        hasCompared |= isFirst;
         List<List<String>> ids = pages.values().stream()
                 .map(Page::ids)
                 .filter(each -> !each.isEmpty())
                 .toList();
         if (Members.idsOf(catalog).isEmpty() && ids.stream().anyMatch(each -> Collections.disjoint(each, ids.get(0)))) {
             // Adopting the catalogs of two clusters would merge them.
-            return Map.of();
+            return new TreeMap<>();
         }
-        pages.entrySet()
-                .removeIf(page -> page.getValue().digest() != catalog.digest()
-                        && !pullFrom(page.getKey(), requireNonNull(masters.get(page.getKey()))));
-        if (cause != Cause.TIMER || isFirst || doubted().findAny().isPresent()) {
+        Map<String, String> confirmed = confirmed(reached);
+        boolean hasNewContact = !served.contacts().containsAll(confirmed.values());
+        confirmed
+                .keySet()
+                .removeIf(address -> requireNonNull(pages.get(address)).digest() == catalog.digest());
+        boolean mayHaveReturned = !confirmed.isEmpty() || (hasNewContact && catalog.latest() > 0);
+        removed.begin(mayHaveReturned && !view.isOutdated() ? directory.notes(NoteKeys.STAMPS) : Map.of());
+        confirmed.forEach((address, group) -> {
+            if (!pullFrom(address, group)) {
+                reached.remove(address);
+            }
+        });
+        if (cause != Cause.TIMER || hasNewContact || doubted().findAny().isPresent()) {
             backlog.markDue();
         }
-        if (!notes.isEmpty()) {
+        if (!notes.isEmpty() || hasNewContact) {
             // A group that has missed a deletion too may offer the user.
-            alsoWithhold(backlog.withheld(false).stream());
+            standing = standing.withholding(backlog.withheld(false).stream());
         }
-        return pages;
+        return reached;
+    }
+
+    private Map<String, String> confirmed(Map<String, String> masters) {
+        Map<String, String> confirmed = new TreeMap<>(masters);
+        confirmed.entrySet().removeIf(master -> !view.isConfirmed(master.getValue(), master.getKey()));
+        return confirmed;
     }
 
     /** Returns false if the master has stopped responding. */
@@ -277,27 +315,73 @@ final class CatalogExchange {
             if (page == null) {
                 return false;
             }
-            page.offers().forEach(offer -> backlog.add(group, offer));
+            page.offers().forEach(offer -> removed.add(group, offer));
             bucket = page.nextBucket();
         } while (bucket > 0 && backlog.size() < MAX_BACKLOG);
         return true;
     }
 
-    /** A store that the name servers refuse as a copy is left as it is. */
-    private void catchUp(Map<String, String> reached, boolean areAll) {
-        awaitsOperator = false;
-        if (backlog.size() == 0 && notes.isEmpty() && records.isEmpty()) {
+    /** Brings the witnesses of the served names up to date. */
+    private void checkServed(ClusterDirectory.Listing listing, Map<String, String> reached, long beganNanos) {
+        collectServed();
+        List<Entry> removing = backlog.entries()
+                .filter(entry -> backlog.removalsOf(entry).findAny().isPresent())
+                .toList();
+        boolean hadContact = served.contacts().stream().anyMatch(name -> !name.equals(ServedNames.NAME_SERVERS));
+        removing.stream()
+                .filter(entry -> hadContact && backlog.deletes(entry) && removals.wasSkipped(entry))
+                .map(Entry::key)
+                // Timers also add messages to a topic that is closed.
+                .filter(key -> !closed.contains(key) && tables.hasMessagesFrom(key.name(), previousLogEnd))
+                .forEach(served::servedWithoutWitness);
+        if (sources.nowNanos() - beganNanos > ExchangeState.MIN_FREEZE.toNanos() && reached.isEmpty()) {
+            // The round has failed because this broker was frozen, and has served nobody.
             return;
         }
+        Set<String> contacts =
+                new HashSet<>(backlog.size() < MAX_BACKLOG ? confirmed(reached).values() : List.<String>of());
+        boolean areAll = listing.hasAny()
+                && Stream.concat(view.membersWith(peers.followers()), listing.masters().values().stream())
+                        .allMatch(name -> isCovered(name, contacts));
+        if (listing.hasAll()) {
+            contacts.add(ServedNames.NAME_SERVERS);
+        }
+        served.compared(
+                contacts,
+                areAll,
+                notes.subjects(),
+                removing.stream().map(Entry::key).collect(Collectors.toSet()));
+    }
+
+    private void catchUp(Map<String, String> reached, boolean areAll) {
+        boolean awaitsOperator =
+                (backlog.size() > 0 || !notes.isEmpty() || !records.isEmpty() || removed.hasReturned(reached.values()))
+                        && applyAll(new TreeMap<>(reached), areAll);
+        pending = awaitsOperator
+                ? new Pending(
+                        backlog.entries().toList(),
+                        Stream.concat(
+                                        backlog.entries()
+                                                .flatMap(backlog::removalsOf)
+                                                .filter(removal -> tables.read(BrokerTables.keyOf(removal)) != null),
+                                        records.removals().flatMap(removal -> tables.effectOf(removal).stream()))
+                                .toList(),
+                        notes.isEmpty() || (areAll && !reached.isEmpty()))
+                : new Pending(List.of(), List.of(), notes.isEmpty() && records.isEmpty());
+    }
+
+    /** Returns whether the group waits for its undrain. A store that the name servers refuse as a copy is left as it is. */
+    private boolean applyAll(Map<String, String> reached, boolean areAll) {
         if (sources.nameServers().registeredWith().isEmpty()
                 && !sources.nameServers().store().isRefused()) {
             directory.calls().await(sources.nameServers().announced().toCompletableFuture(), REGISTRATION);
         }
+        // The registration may have changed it.
         Map<String, RosterEntry> roster = new TreeMap<>(directory.roster());
         RosterEntry own = roster.remove(sources.self());
-        awaitsOperator = own != null && own.state() == RosterEntry.State.OUTDATED;
+        boolean awaitsOperator = own != null && own.state() == RosterEntry.State.OUTDATED;
         if (!awaitsOperator && sources.nameServers().registeredWith().isEmpty()) {
-            return;
+            return false;
         }
         Optional.ofNullable(own)
                 .map(RosterEntry::formerName)
@@ -311,19 +395,38 @@ final class CatalogExchange {
                 () -> sources.isMaster() && !directory.calls().isStopped());
         matchNotes();
         roster.values().removeIf(group -> group.state() != RosterEntry.State.MEMBER);
+        if (own != null
+                && !awaitsOperator
+                && roster.keySet().stream().allMatch(name -> isCovered(name, reached.values()))) {
+            removed.decline(confirmed(reached).values());
+        }
         reached.values().retainAll(roster.keySet());
-        if (own != null && (roster.isEmpty() || own.lostStore() != null)) {
-            // The operator has removed every group that knew the changes, or they are meant for the earlier store.
-            // A restored backup may lack them too, so it first needs the other groups.
-            if (roster.isEmpty() || hasReachedAll) {
+        if (own != null) {
+            settleNotes(own, roster.keySet(), reached, areAll);
+        }
+        return awaitsOperator;
+    }
+
+    /** Ends the notes and records that no other member can explain. */
+    private void settleNotes(RosterEntry own, Set<String> members, Map<String, String> reached, boolean areAll) {
+        if (own.lostStore() != null) {
+            // They are meant for the earlier store. A restored backup may lack their changes too, so it first needs the
+            // others.
+            if (members.isEmpty() || state.coverage() == Coverage.ALL) {
                 notes.forget();
             }
             records.forget();
-        } else if (own != null && !reached.isEmpty()) {
+        } else if (members.isEmpty()) {
+            // The operator has removed every group that knew the changes.
+            notes.settle();
+            records.forget();
+        } else if (!reached.isEmpty()) {
             records.copy(reached, areAll);
             RosterEntry.MasterStore store = own.master();
             boolean hadOtherStore = store != null && !store.superseded().isEmpty();
-            if (!awaitsOperator && reached.values().containsAll(roster.keySet()) && backlog.size() == 0) {
+            if (own.state() != RosterEntry.State.OUTDATED
+                    && reached.values().containsAll(members)
+                    && backlog.size() == 0) {
                 Set<String> ended = notes.settle();
                 // An earlier store of this group may return, and need the notes.
                 if (!hadOtherStore) {
@@ -341,53 +444,36 @@ final class CatalogExchange {
                 : directory.notes(NoteKeys.KEPT).getOrDefault(own.name(), own.admissionStamp());
     }
 
-    private void publish(boolean mayApply) {
-        Set<Key> keys = new HashSet<>(backlog.withheld(mayApply));
-        List<Key> toKeep = backlog.retentions().collect(Collectors.toCollection(ArrayList::new));
-        List<String> lines = new ArrayList<>(backlog.refusals());
+    private void publish(boolean mayApply, Map<String, String> masters, Map<String, String> reached) {
         matchNotes();
-        Set<Key> explained = new HashSet<>();
-        notes.missing().filter(missing -> !keys.contains(missing.user())).forEach(missing -> {
-            if (!explained.add(missing.user())) {
-                return;
-            }
-            lines.add(missing.user()
-                    + ": it has changed, and no running broker group has the change; start the group that has it, or repeat that "
-                    + missing.change().command() + " command, or delete the user and create it again");
-        });
-        keys.addAll(explained);
-        doubted().filter(key -> !explained.contains(key)).sorted().forEach(key -> {
-            keys.add(key);
-            toKeep.add(key);
-            lines.add(
-                    key
-                            + ": it has changed, and no running broker group has the change; start the others, or remove those that are gone");
-        });
-        records.unsettled().filter(key -> !ignoresRecords).sorted().forEach(key -> {
-            toKeep.add(key);
-            if (key.kind() == CatalogKind.USER) {
-                keys.add(key);
-                lines.add(
-                        key
-                                + ": it has changed, and the other broker groups are down or disagree on it; start them, or repeat that change");
-            }
-        });
-        if (unansweredRounds >= MAX_UNANSWERED_ROUNDS) {
-            lines.add("no other master responds to it; check the network between the brokers");
+        List<String> others = new ArrayList<>();
+        if (state.isUnanswered()) {
+            others.add("no other master responds to it; check the network between the brokers");
         }
-        foreign.forEach(group -> lines.add("broker group " + Quoted.bounded(group)
-                + " has the catalog of another cluster; give each cluster its own brokerClusterName"));
-        if (!lines.isEmpty() && problems.isEmpty()) {
+        masters.values().stream()
+                .filter(peers::isForeign)
+                .forEach(group -> others.add("broker group " + Quoted.bounded(group)
+                        + " has the catalog of another cluster; give each cluster its own brokerClusterName"));
+        String obstacle = masters.values().stream()
+                .filter(group -> !isCovered(group, reached.values()))
+                .map(group -> "this broker cannot fetch from " + Quoted.bounded(group) + ": " + peers.reasonFor(group))
+                .findFirst()
+                .orElse(null);
+        Standing.Lacking lacking = new Standing.Lacking(
+                notes.missing().toList(),
+                doubted().sorted().toList(),
+                state.records() == ExchangeState.Records.BINDING
+                        ? records.unsettled().sorted().toList()
+                        : List.of(),
+                obstacle);
+        Standing next = Standing.of(backlog, mayApply, lacking, others);
+        if (!next.problems().isEmpty() && standing.problems().isEmpty()) {
             LOG.warn(
                     "broker group is behind the cluster changes=[{}] first=[{}]",
-                    lines.size(),
-                    Quoted.boundedReason(lines.get(0)));
+                    next.problems().size(),
+                    Quoted.boundedReason(next.problems().get(0)));
         }
-        withheld = Set.copyOf(keys);
-        topicsToKeep = toKeep.stream()
-                .filter(key -> key.kind() == CatalogKind.TOPIC)
-                .map(Key::name)
-                .collect(Collectors.toUnmodifiableSet());
-        problems = List.copyOf(lines);
+        standing = next;
+        closed = next.withheld();
     }
 }

@@ -3,6 +3,7 @@ package io.pharos.broker.catalog.internal;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.internal.BackgroundJob;
+import io.pharos.broker.registration.internal.feature.StoreIdentity;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
@@ -10,19 +11,24 @@ import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.broker.HeartBeat;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.AuthorizeChange;
-import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
+import io.pharos.protocol.internal.catalog.ResolveConflict;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.UserChange;
 import io.pharos.protocol.route.Names;
+import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Interceptor;
+import io.pharos.server.access.Audit;
 import io.pharos.server.access.Plane;
+import io.pharos.server.access.Who;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,13 +50,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The catalog of a running broker: its state, its requests, and the schedule of its exchange. Thread-safe. */
-public final class CatalogService {
+public final class CatalogService implements StoreIdentity.Listener {
     /** How often {@link #tick} is to be called. */
     public static final Duration PERIOD = Duration.ofSeconds(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogService.class);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A registration waits no longer for the comparison before it. */
+    private static final Duration PREPARATION_TIMEOUT = Duration.ofSeconds(10);
 
     /** A cluster's only group looks for others on one tick in this many. A group that joins notifies it anyway. */
     private static final int TICKS_WHILE_ALONE = 10;
@@ -66,11 +76,12 @@ public final class CatalogService {
     private final PeerMasters peers;
     private final TaggedRequests tagged;
     private final CatalogExchange exchange;
-    private final FreezeDetector freeze;
     private final Cache<Long, String> knownRuns =
             Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_RUNS).build();
     private final Map<CatalogExchange.Cause, CompletableFuture<Boolean>> queued = new ConcurrentHashMap<>();
     private final AtomicInteger ticks = new AtomicInteger();
+    private final AtomicBoolean isReconnected = new AtomicBoolean();
+    private volatile boolean isRecovered;
     private volatile boolean isStarted;
 
     /** {@code worker} has one thread, which waits for other servers and for the log. */
@@ -78,7 +89,6 @@ public final class CatalogService {
         this.sources = sources;
         this.worker = worker;
         calls = new Calls(sources);
-        freeze = new FreezeDetector(sources.context().clock());
         ClusterDirectory directory = new ClusterDirectory(sources, calls);
         tables = new BrokerTables(sources, directory::deleteOwnRoute);
         ChangeLog log = sources.storage().state().changesOf(catalog);
@@ -111,27 +121,38 @@ public final class CatalogService {
 
     /** Why the group stays behind, with a line for each cause. */
     public List<String> problems() {
-        return exchange.problems();
+        return exchange.standing().problems();
     }
 
-    /** The topics that have changed in a way that this broker has not applied yet. */
+    /** The missed changes that wait for an operator. */
+    public List<GetCatalogStatus.Conflict> conflicts() {
+        return exchange.standing().conflicts();
+    }
+
+    /** The topics that may have changed in a way that this broker has not applied yet. */
     public Set<String> topicsToKeep() {
-        return exchange.topicsToKeep();
+        boolean mayLackAny = exchange.state().holdsExpiry(sources.nowNanos())
+                && (!isRecovered || catalog.latest() > 0)
+                && sources.canExchange();
+        return mayLackAny
+                ? sources.topics().all().keySet()
+                : exchange.standing().topicsToKeep();
     }
 
     /** Finds out what has changed, before the port opens. A new store has nothing that it could serve wrongly. */
     public void recover() {
         if (!sources.nameServers().store().isNew()) {
-            run(CatalogExchange.Cause.STARTUP);
+            run(CatalogExchange.Cause.PREPARATION);
         }
+        isRecovered = true;
     }
 
     /** Starts the exchange, and waits briefly for a master to apply what it withholds. */
     public void start() {
-        freeze.reset();
+        exchange.advance(state -> state.started(sources.nowNanos()));
         isStarted = true;
         CompletableFuture<Boolean> first = request(CatalogExchange.Cause.DEMAND);
-        if (sources.isMaster() && !exchange.withheld().isEmpty()) {
+        if (sources.isMaster() && !exchange.standing().withheld().isEmpty()) {
             within(first, STARTUP_TIMEOUT).join();
         }
     }
@@ -143,9 +164,31 @@ public final class CatalogService {
         }
     }
 
+    /** No client must find a broker before it has read the name servers' notes, and compared its catalog. */
+    @Override
+    public CompletableFuture<?> connected() {
+        isReconnected.set(true);
+        return exchange.state().mayRegister() || (sources.nameServers().store().isNew() && catalog.latest() == 0)
+                ? CompletableFuture.completedFuture(true)
+                : within(request(CatalogExchange.Cause.PREPARATION), PREPARATION_TIMEOUT);
+    }
+
+    @Override
+    public void announced(boolean asMaster, CompletionStage<@Nullable Void> attempt) {
+        // Only an accepted registration matters.
+    }
+
+    /** The other masters may have registered meanwhile, and they learn of this one by its round. */
+    @Override
+    public void accepted(ExtFields notices) {
+        if (isReconnected.getAndSet(false)) {
+            var unused = request(CatalogExchange.Cause.TIMER);
+        }
+    }
+
     public void tick() {
-        freeze.tick();
-        if (freeze.isStale()) {
+        exchange.advance(state -> state.ticked(sources.nowNanos()));
+        if (exchange.state().isThawing(sources.nowNanos())) {
             var unused = request(CatalogExchange.Cause.DEMAND);
         } else if (ticks.getAndIncrement() % TICKS_WHILE_ALONE == 0 || !exchange.isAlone()) {
             var unused = request(CatalogExchange.Cause.TIMER);
@@ -156,9 +199,18 @@ public final class CatalogService {
         calls.stop();
     }
 
+    /** The port is closed. */
+    public void close() {
+        if (isRecovered) {
+            exchange.collectServed();
+        }
+    }
+
     /** Completes after a round that starts later than this call. */
     private CompletableFuture<Boolean> request(CatalogExchange.Cause cause) {
-        if (!isStarted || calls.isStopped() || !sources.canExchange()) {
+        if (!(isStarted || (isRecovered && cause == CatalogExchange.Cause.PREPARATION))
+                || calls.isStopped()
+                || !sources.canExchange()) {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> round = new CompletableFuture<>();
@@ -185,11 +237,7 @@ public final class CatalogService {
 
     private void run(CatalogExchange.Cause cause) {
         try {
-            long beganNanos = sources.context().clock().monotonicNanos();
-            // Only such a round applies at once what it fetches.
-            if (exchange.run(cause) && cause == CatalogExchange.Cause.DEMAND) {
-                freeze.exchanged(beganNanos);
-            }
+            exchange.run(cause);
             job.succeeded();
         } catch (RuntimeException failure) {
             job.failed(failure);
@@ -201,6 +249,9 @@ public final class CatalogService {
 
     /** Handles FETCH_CATALOG. */
     public Reply fetch(FetchCatalog request) {
+        if (exchange.isStranger()) {
+            return Reply.failed(ResponseCode.SERVICE_NOT_AVAILABLE, ClusterView.STRANGER);
+        }
         if (request.follows() && Names.brokerNameProblem(request.from()) == null) {
             members.seen(request.from(), true);
         }
@@ -228,9 +279,7 @@ public final class CatalogService {
                 done -> Reply.ok(new GetCatalogStatus.Status(
                                 sources.isEnabled(),
                                 Members.idsOf(catalog),
-                                Math.max(
-                                        sources.context().clock().wallMillis(),
-                                        ChangeTag.millisOf(catalog.latest()) + 1),
+                                exchange.nextMillis(),
                                 catalog.digest(),
                                 members.followers(),
                                 peers.obstacles(),
@@ -261,11 +310,32 @@ public final class CatalogService {
         return new GetCatalogStatus.Details(
                 List.copyOf(excluded),
                 List.copyOf(later),
-                pending.removals().stream()
-                        .flatMap(removal -> tables.effectOf(removal).stream())
-                        .toList(),
+                pending.removals(),
                 pending.isCurrent(),
-                isBusy);
+                isBusy,
+                conflicts());
+    }
+
+    /** Handles RESOLVE_CONFLICT. */
+    public Reply resolve(ResolveConflict request, Exchange sender) {
+        GetCatalogStatus.Conflict conflict = conflicts().stream()
+                .filter(each -> each.isGroup() == request.isGroup()
+                        && each.name().equals(request.name())
+                        && each.stamp() == request.stamp())
+                .findFirst()
+                .orElseThrow(() -> new RequestFailed(
+                        ResponseCode.INVALID_PARAMETER,
+                        "no such change of " + Quoted.bounded(request.name()) + " waits; see 'pharos broker resolve "
+                                + sources.self() + "'"));
+        exchange.decide(request);
+        Audit.changed(
+                "conflict resolved",
+                request.name(),
+                Who.of(sender),
+                conflict.change(),
+                request.keep() ? "declined" : "applied");
+        var unused = request(CatalogExchange.Cause.DEMAND);
+        return Reply.OK;
     }
 
     /** Handles REPEAT_REMOVALS. */
@@ -282,7 +352,7 @@ public final class CatalogService {
                 String operator =
                         ((AuthorizeChange) request).signed().command().ext().get(Signatures.ACCESS_KEY);
                 requireExchangeAfterFreeze(operator);
-                requireCurrent(exchange.withheld(), descriptor, request, operator);
+                requireCurrent(exchange.standing().withheld(), descriptor, request, operator);
                 return handler.get();
             };
         } else if (descriptor.plane() == Plane.BROKER) {
@@ -292,9 +362,15 @@ public final class CatalogService {
         boolean changesUser = CatalogKind.changedBy(descriptor.spec()).orElse(null) == CatalogKind.USER;
         return (request, sender, handler) -> {
             requireExchangeAfterFreeze(sender.credential());
-            Set<Key> withheld = exchange.withheld();
+            Set<Key> withheld = exchange.standing().withheld();
             if (!withheld.isEmpty()) {
                 requireCurrent(withheld, descriptor, request, sender.credential());
+            }
+            if (exchange.served().isRecording()) {
+                // Reading a topic adds nothing that its deletion would destroy.
+                subjectsOf(descriptor, request)
+                        .filter(key -> key.kind() == CatalogKind.GROUP || descriptor.action() == Action.PUB)
+                        .forEach(exchange.served()::served);
             }
             if (changesUser && !withheld.isEmpty() && sources.isMaster()) {
                 return changeUser(withheld, request, () -> tagged.intercept(request, sender, handler));
@@ -307,7 +383,7 @@ public final class CatalogService {
     private void requireExchangeAfterFreeze(@Nullable String user) {
         if (user != null
                 && isStarted
-                && freeze.isStale()
+                && exchange.state().isThawing(sources.nowNanos())
                 && !calls.isStopped()
                 && sources.canExchange()
                 && catalog.latest() > 0
@@ -334,16 +410,21 @@ public final class CatalogService {
         });
     }
 
-    /** Clients try again, or try another broker, after this code. A heartbeat names all groups of its client, and delivers nothing. */
-    private void requireCurrent(
-            Set<Key> withheld, RequestDescriptor<?> descriptor, Request request, @Nullable String user) {
+    /** The topics and groups whose messages a request moves. A heartbeat names all groups of its client, and delivers nothing. */
+    private static Stream<Key> subjectsOf(RequestDescriptor<?> descriptor, Request request) {
         boolean movesMessages = (descriptor.action() == Action.PUB || descriptor.action() == Action.SUB)
                 && !(request instanceof HeartBeat);
-        Stream<Key> resources = (movesMessages ? descriptor.resourcesOf(request) : List.<Resource>of())
+        return (movesMessages ? descriptor.resourcesOf(request) : List.<Resource>of())
                 .stream()
                         .map(resource -> new Key(
                                 resource.kind() == Resource.Kind.GROUP ? CatalogKind.GROUP : CatalogKind.TOPIC,
                                 resource.name()));
+    }
+
+    /** Clients try again, or try another broker, after this code. */
+    private void requireCurrent(
+            Set<Key> withheld, RequestDescriptor<?> descriptor, Request request, @Nullable String user) {
+        Stream<Key> resources = subjectsOf(descriptor, request);
         Stream.concat(Stream.ofNullable(user).map(name -> new Key(CatalogKind.USER, name)), resources)
                 .filter(withheld::contains)
                 .findFirst()

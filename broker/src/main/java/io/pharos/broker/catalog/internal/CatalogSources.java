@@ -2,6 +2,7 @@ package io.pharos.broker.catalog.internal;
 
 import io.pharos.broker.access.internal.UserFields;
 import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.AccessKeys;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.group.Groups;
@@ -12,6 +13,7 @@ import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.Handler;
 import io.pharos.server.AccessSetup;
+import java.nio.file.Path;
 
 /**
  * The parts of a broker that the catalog uses.
@@ -31,6 +33,14 @@ public record CatalogSources(
         AccessSetup access) {
     String self() {
         return context.config().get().identity().name();
+    }
+
+    Path storeDirectory() {
+        return context.config().get().place(BrokerKeys.STORE_PATH_ROOT_DIR);
+    }
+
+    long nowNanos() {
+        return context.clock().monotonicNanos();
     }
 
     boolean isMaster() {

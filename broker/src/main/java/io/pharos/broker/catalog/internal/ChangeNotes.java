@@ -33,7 +33,7 @@ final class ChangeNotes {
 
     private final Set<String> repeated = ConcurrentHashMap.newKeySet();
     private final Set<String> toDelete = new TreeSet<>();
-    private List<Key> subjects = List.of();
+    private volatile List<Key> subjects = List.of();
 
     /** A change that another group has recorded, and that this group has neither fetched nor got from a further command. */
     record Missing(Key user, UserChange change, String note) {}
@@ -80,6 +80,26 @@ final class ChangeNotes {
 
     boolean isEmpty() {
         return notes.isEmpty();
+    }
+
+    /** The existing subjects that have a note. Thread-safe. */
+    Set<Key> subjects() {
+        return Set.copyOf(subjects);
+    }
+
+    /** Whether a subject's note is that of the change with this stamp. */
+    boolean isNoted(Key key, long stamp) {
+        return millisOf(noteOf(key)) == ChangeTag.millisOf(stamp);
+    }
+
+    /** Whether this group has served a subject without the change of this stamp, or has given up waiting for it. */
+    boolean wasReopened(Key key, long stamp) {
+        return recorder.isMarked(namespace + " " + noteOf(key), ChangeTag.millisOf(stamp));
+    }
+
+    /** Stores that for all replicas. */
+    void markReopened(Key key, long stamp) {
+        recorder.mark(namespace + " " + noteOf(key), ChangeTag.millisOf(stamp));
     }
 
     /** The subjects that may have changed in a way that this group has not applied. */

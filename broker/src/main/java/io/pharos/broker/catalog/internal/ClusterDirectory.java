@@ -26,8 +26,16 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
         return sources.context().config().get().identity().cluster();
     }
 
-    /** The broker group of each registered master but this broker, by address; empty if no name server responds. */
-    Optional<Map<String, String>> masters() {
+    /**
+     * What the name servers list.
+     *
+     * @param masters the broker group of each registered master but this broker, by address
+     * @param hasAny whether a name server has responded
+     * @param hasAll whether each has
+     */
+    record Listing(Map<String, String> masters, boolean hasAny, boolean hasAll) {}
+
+    Listing listing() {
         List<ClusterInfo> views = calls.toNameServers(new GetBrokerClusterInfo())
                 .map(ClusterInfo::decode)
                 .toList();
@@ -38,7 +46,11 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
                 .forEach(group -> Optional.ofNullable(group.addresses().get(0L))
                         .ifPresent(address -> masters.put(address, group.brokerName())));
         masters.remove(sources.context().config().get().address());
-        return views.isEmpty() ? Optional.empty() : Optional.of(masters);
+        return new Listing(
+                masters,
+                !views.isEmpty(),
+                !views.isEmpty()
+                        && views.size() >= sources.nameServers().forLookups().size());
     }
 
     /** By name. Apache RocketMQ's name servers keep none. */
@@ -50,10 +62,10 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
     }
 
     /** This group's name, and the one before its last rename. The roster has the store under that one until the broker registers. */
-    Stream<String> ownNames() {
+    Stream<String> ownNames(Map<String, RosterEntry> roster) {
         String self = sources.self();
         String store = sources.nameServers().store().id();
-        Stream<String> former = roster().values().stream()
+        Stream<String> former = roster.values().stream()
                 .flatMap(group -> group.name().equals(self)
                         ? Stream.ofNullable(group.formerName()).map(name -> name.substring(name.indexOf('/') + 1))
                         : Stream.of(group.name()).filter(name -> group.stores().containsValue(store)));
@@ -65,7 +77,7 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
         return calls.toNameServers(new GetKvListByNamespace(namespace))
                 .flatMap(body -> KvTable.decode(body).table().entrySet().stream())
                 .filter(note -> !note.getKey().equals(NoteKeys.DRAINED)
-                        && note.getValue().matches("\\d{1,18}"))
+                        && NoteKeys.millisOf(note.getValue()).isPresent())
                 .collect(Collectors.toMap(Map.Entry::getKey, note -> Long.valueOf(note.getValue()), Math::max));
     }
 

@@ -17,7 +17,6 @@ import java.util.TreeMap;
 /** Converts topics and consumer groups to fields and back. A field is a member of their JSON form, or an attribute. */
 final class ConfigFields {
     private static final String WHAT = "catalog entry";
-    private static final String READ_QUEUES = "readQueueNums";
     private static final Set<String> NO_FIELDS = Set.of("attributes", "groupName", "topicName");
 
     private ConfigFields() {}
@@ -85,7 +84,7 @@ final class ConfigFields {
     /** For a change whose operator has not agreed to hide this broker's queues. */
     static void keepReadQueues(Map<String, String> local, Map<String, String> wanted) {
         wanted.computeIfPresent(
-                READ_QUEUES,
+                ChangeTag.READ_QUEUES,
                 (name, count) -> Integer.toString(
                         Math.max(Integer.parseInt(count), Integer.parseInt(local.getOrDefault(name, count)))));
     }

@@ -34,6 +34,7 @@ final class EarlierRecords {
 
     private Map<String, Long> records = new HashMap<>();
     private List<Key> subjects = List.of();
+    private boolean isLoaded;
 
     EarlierRecords(ClusterDirectory directory, PeerMasters peers, Recorder recorder, BrokerTables tables) {
         this.directory = directory;
@@ -58,7 +59,12 @@ final class EarlierRecords {
                 .toList();
     }
 
+    /** Reads the records once, because no release writes them any more. */
     void load() {
+        if (isLoaded) {
+            return;
+        }
+        isLoaded = true;
         records = new HashMap<>(directory.notes(namespace));
         subjects = records.isEmpty()
                 ? List.of()
@@ -164,7 +170,7 @@ final class EarlierRecords {
         Map<String, String> theirs = offers.get(0).current();
         Map<String, String> local = tables.read(key);
         if (theirs == null && !key.kind().holdsMessages()) {
-            tables.delete(key, millis);
+            tables.delete(key);
         } else if (theirs != null && (local != null || key.kind() != CatalogKind.TOPIC)) {
             Map<String, String> wanted = new TreeMap<>(theirs);
             ConfigFields.keepReadQueues(requireNonNullElse(local, theirs), wanted);

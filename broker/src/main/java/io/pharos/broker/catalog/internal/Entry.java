@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Encoder;
+import io.pharos.protocol.internal.catalog.ChangeTag;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * catalogs converge in any order. A deletion or a creation ends all earlier fields. Immutable.
  */
 record Entry(Key key, SortedMap<String, Version> fields) {
-    /** The tombstone, which stays. Its value lists the broker groups of that time. */
+    /** The tombstone, which stays. Its value lists the broker groups of that time, as a {@link ChangeTag} does. */
     static final String DELETED = "~deleted";
 
     /**
@@ -43,6 +44,9 @@ record Entry(Key key, SortedMap<String, Version> fields) {
 
     /** The time of the last message that they are to remove. */
     static final String PURGED_MILLIS = "~purgedMillis";
+
+    /** Before the name of a field: the broker groups whose messages its command has not counted, and whose loss nobody has agreed to. */
+    static final String UNCONFIRMED = "~unconfirmed ";
 
     /** The value is null for a field that was removed. */
     record Version(long stamp, @Nullable String value) {
@@ -87,6 +91,33 @@ record Entry(Key key, SortedMap<String, Version> fields) {
 
     long latest() {
         return fields.values().stream().mapToLong(Version::stamp).max().orElse(0);
+    }
+
+    /** The highest stamp of the fields that another entry lacks; 0 for none. */
+    long latestBeyond(Entry other) {
+        return other.with(fields).fields.entrySet().stream()
+                .filter(field -> !field.getValue().equals(other.fields.get(field.getKey())))
+                .mapToLong(field -> field.getValue().stamp)
+                .max()
+                .orElse(0);
+    }
+
+    Entry without(Set<String> names) {
+        Entry rest = new Entry(key, new TreeMap<>(fields));
+        rest.fields.keySet().removeAll(names);
+        return rest;
+    }
+
+    /** The broker groups for which the last change of a field is {@link #UNCONFIRMED}. */
+    List<String> unconfirmedFor(String field) {
+        return ChangeTag.precedes(stampOf(UNCONFIRMED + field), stampOf(field))
+                ? List.of()
+                : groupsIn(UNCONFIRMED + field);
+    }
+
+    /** Whether the last purge has had no time limit. The clock of a group that repeats it then does not matter. */
+    boolean purgesAll() {
+        return purgedMillis() >= ChangeTag.millisOf(stampOf(PURGED));
     }
 
     /** Whether a command has created this incarnation, so that the entry has all of its settings. */

@@ -91,6 +91,17 @@ final class PeerMasters {
                 .toList();
     }
 
+    /** Why a registered master has sent no catalog. */
+    String reasonFor(String group) {
+        Pause pause = paused.get(group);
+        return pause == null ? "it does not respond; check the network between the brokers" : pause.reason;
+    }
+
+    /** The groups that are known to keep this catalog. */
+    List<String> followers() {
+        return members.followers();
+    }
+
     boolean isForeign(String group) {
         Pause pause = paused.get(group);
         return pause != null && pause.isForeign;

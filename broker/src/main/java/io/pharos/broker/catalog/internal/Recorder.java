@@ -2,6 +2,7 @@ package io.pharos.broker.catalog.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.broker.access.internal.UserFields;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import java.util.Map;
@@ -97,17 +98,37 @@ final class Recorder {
         Map<String, Entry.Version> fields = placement(known, tag, isNew);
         for (String name : names) {
             Entry.Version old = known.fields().get(name);
+            Entry.Version next;
             if (old == null || old.stamp() < tag.stamp()) {
-                fields.put(name, new Entry.Version(tag.stamp(), after.get(name)));
-            } else if (!overtaken.contains(name) && !Objects.equals(old.value(), after.get(name))) {
+                next = new Entry.Version(tag.stamp(), after.get(name));
+            } else if (!overtaken.contains(name)
+                    && !Objects.equals(old.value(), after.get(name))
+                    && !RightChanges.isGrant(tag)) {
                 // An earlier request of the same command has set it.
-                fields.put(name, new Entry.Version(old.stamp() + 1, after.get(name)));
+                next = new Entry.Version(old.stamp() + 1, after.get(name));
+            } else {
+                continue;
+            }
+            fields.put(name, next);
+            if (key.kind() == CatalogKind.USER && UserFields.isRight(name) && !isNew) {
+                fields.putAll(RightChanges.stepsFor(known, name, tag, next));
+            } else if (key.kind() == CatalogKind.TOPIC && isUnconfirmed(name, tag)) {
+                fields.put(
+                        Entry.UNCONFIRMED + name,
+                        Entry.Version.ofGroups(tag.stamp(), ChangeTag.absentIn(tag.groups())));
             }
         }
         if (!overtaken.isEmpty()) {
             tables.write(key, known.applyTo(after, overtaken));
         }
         store(known.with(fields));
+    }
+
+    /** A command that has asked nobody has checked only the groups that it reaches. */
+    private static boolean isUnconfirmed(String field, ChangeTag tag) {
+        return Losses.FIELDS.contains(field)
+                && !ChangeTag.absentIn(tag.groups()).isEmpty()
+                && !ChangeTag.marked(ChangeTag.CONFIRMED, tag.fields()).contains(field);
     }
 
     private static Map<String, Entry.Version> placement(Entry known, ChangeTag tag, boolean isNew) {

@@ -17,8 +17,14 @@ interface Tables {
     /** Creates the subject, or replaces its fields. */
     void write(Key key, Map<String, String> fields);
 
-    /** Repeats a deletion of the given time, in milliseconds since 1970. */
-    void delete(Key key, long millis);
+    /** Deletes the subject with all that it holds. */
+    void delete(Key key);
+
+    /** The messages of a topic, or the dead letters of a consumer group. */
+    long messages(Key key);
+
+    /** How many messages a topic would hide or expire with another value of one of {@link Losses#FIELDS}. */
+    long messagesLostBy(String topic, String field, @Nullable String value);
 
     /** Removes the messages of a topic that were stored up to a time, in milliseconds since 1970. */
     void purge(String topic, long millis);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.route.TopicConfig;
-import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -34,28 +33,6 @@ class CatalogRulesTest {
         List.of(USER, GROUP, TOPIC)
                 .forEach(key -> a.serve(key, tag(ChangeTag.Mode.CREATE), Map.of("x", "1", "y", "1")));
         b.catchUpWith(a);
-    }
-
-    @Test
-    void usersAreStaleFromAFreezeUntilALaterRoundOrTheTimeout() {
-        ManualClock clock = new ManualClock();
-        FreezeDetector freeze = new FreezeDetector(clock);
-        long before = clock.monotonicNanos();
-        clock.advance(FreezeDetector.MIN_FREEZE);
-        assertThat(freeze.isStale()).isFalse();
-        clock.advance(CatalogService.PERIOD);
-        assertThat(freeze.isStale()).as("before the tick").isTrue();
-        freeze.tick();
-        freeze.exchanged(before);
-        assertThat(freeze.isStale()).isTrue();
-        freeze.exchanged(clock.monotonicNanos());
-        assertThat(freeze.isStale()).isFalse();
-
-        clock.advance(FreezeDetector.MIN_FREEZE.multipliedBy(2));
-        freeze.tick();
-        clock.advance(FreezeDetector.MAX_WAIT);
-        freeze.tick();
-        assertThat(freeze.isStale()).as("without a name server").isFalse();
     }
 
     @Test
@@ -136,7 +113,7 @@ class CatalogRulesTest {
 
     @Test
     void newStoreGetsNoTopicAndNothingInDispute() {
-        b.delete(USER, 0);
+        b.delete(USER);
         later.backlog.beginAfter(a.catalog.latest());
         later.catchUpWith(a, b);
 

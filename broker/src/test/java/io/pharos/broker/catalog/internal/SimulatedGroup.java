@@ -25,6 +25,13 @@ final class SimulatedGroup implements Tables {
 
     final Map<String, Long> purgedMillis = new TreeMap<>();
     final Set<Key> refused = new HashSet<>();
+
+    /** The names that it has served after their deletion. */
+    final Set<Key> served = new HashSet<>();
+
+    /** What any change of a topic's read queues or retention would lose. */
+    long messages;
+
     Backlog backlog;
     ChangeNotes notes;
     boolean isUp = true;
@@ -38,7 +45,7 @@ final class SimulatedGroup implements Tables {
     }
 
     void restart() {
-        backlog = new Backlog(name, recorder);
+        backlog = new Backlog(name, recorder, (entry, field) -> served.contains(entry.key()));
         notes = new ChangeNotes(name, recorder);
     }
 
@@ -86,7 +93,7 @@ final class SimulatedGroup implements Tables {
     }
 
     void serveDeletion(Key key, ChangeTag tag) {
-        recorder.delete(key, tag, () -> delete(key, 0));
+        recorder.delete(key, tag, () -> delete(key));
     }
 
     @Override
@@ -109,7 +116,17 @@ final class SimulatedGroup implements Tables {
     }
 
     @Override
-    public void delete(Key key, long millis) {
+    public long messages(Key key) {
+        return messages;
+    }
+
+    @Override
+    public long messagesLostBy(String topic, String field, String value) {
+        return messages;
+    }
+
+    @Override
+    public void delete(Key key) {
         rows.remove(key);
         born.remove(key);
     }

@@ -92,8 +92,8 @@ final class TopicApi {
         }
         topics.requireExists(name);
         Input.check(scopeField(input), () -> topics.locate(scope(input), name).requireOneCluster());
-        if (Input.at("writeQueues", () -> topics.removesReadQueues(scope(input), name, change))
-                && !input.flag("force")) {
+        boolean hidesQueues = Input.at("writeQueues", () -> topics.removesReadQueues(scope(input), name, change));
+        if (hidesQueues && !input.flag("force")) {
             throw new ApiException(
                     409, "force", "fewer read queues hide the messages in the removed ones from consumers; confirm it");
         }
@@ -106,7 +106,7 @@ final class TopicApi {
                             .flatMap(preview -> preview.describe().stream())
                             .collect(Collectors.joining(" ")));
         }
-        return topics.update(scope(input), name, change);
+        return topics.update(scope(input), name, change.confirming(hidesQueues, !losses.isEmpty()));
     }
 
     private static TopicChange settings(Input input, String readField, String writeField) {

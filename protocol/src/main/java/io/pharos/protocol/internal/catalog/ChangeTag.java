@@ -6,7 +6,11 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.storage.ReserveTime;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stamp orders the changes: milliseconds since 1970, then 12 random bits, then 4 bits that count the requests of one command
  * @param catalog the id of the catalog
- * @param fields of a topic or group, those that the command sets, or null for those that the request changes; of settings, the keys
- * @param groups the broker groups on which the subject is to be created or deleted
+ * @param fields of a topic or group, those that the command sets, or null for those that the request changes; of settings, the keys.
+ *     It can also have {@link #CONFIRMED} and {@link #ADDS}
+ * @param groups the broker groups on which the subject is to be created or deleted. It can also have {@link #RUNNING}
  * @param required whether a group is down, so that the change must be refused if the catalog is full
  */
 public record ChangeTag(
@@ -26,6 +31,19 @@ public record ChangeTag(
     /** The start of the name of a field that is an attribute. The other fields have Apache RocketMQ's names. */
     public static final String ATTRIBUTE = "+";
 
+    /** In {@code fields}, before the name of a field: the operator has agreed that its change may hide or expire messages. */
+    public static final String CONFIRMED = "~confirmed ";
+
+    /** In {@code fields}, before a list of actions: the command adds only these to the rights that each group has. */
+    public static final String ADDS = "~adds ";
+
+    /** In {@code groups}, before the name of a group that the command reaches directly. Pharos 1.3 stores it as an unknown group. */
+    public static final String RUNNING = "~running ";
+
+    public static final String READ_QUEUES = "readQueueNums";
+    public static final String RETENTION = ATTRIBUTE + ReserveTime.ATTRIBUTE;
+
+    private static final long MAX_NOTE_LEAD_MILLIS = Duration.ofDays(365).toMillis();
     private static final int TIME_SHIFT = 16;
     private static final int COMMAND_SHIFT = 4;
 
@@ -59,7 +77,37 @@ public record ChangeTag(
 
     /** Whether a stamp is that of a later command. */
     public boolean precedes(long other) {
+        return precedes(stamp, other);
+    }
+
+    /** Whether the second stamp is that of a later command. */
+    public static boolean precedes(long stamp, long other) {
         return (stamp >> COMMAND_SHIFT) < (other >> COMMAND_SHIFT);
+    }
+
+    /** The time for a stamp that also exceeds the name servers' notes. Many users can write one, so an absurd note does not count. */
+    public static long after(long nextMillis, LongStream noteMillis) {
+        return noteMillis
+                .filter(millis -> millis < nextMillis + MAX_NOTE_LEAD_MILLIS)
+                .map(millis -> millis + 1)
+                .reduce(nextMillis, Math::max);
+    }
+
+    /** The rest of those items that begin with a prefix, such as {@link #RUNNING}. */
+    public static List<String> marked(String prefix, @Nullable List<String> items) {
+        return Stream.ofNullable(items)
+                .flatMap(List::stream)
+                .filter(item -> item.startsWith(prefix))
+                .map(item -> item.substring(prefix.length()))
+                .toList();
+    }
+
+    /** The groups in such a list that the command has not reached. None if an earlier release has made the list. */
+    public static List<String> absentIn(List<String> groups) {
+        List<String> running = marked(RUNNING, groups);
+        return groups.stream()
+                .filter(group -> !running.isEmpty() && !group.startsWith(RUNNING) && !running.contains(group))
+                .toList();
     }
 
     public Request addTo(Request request) {

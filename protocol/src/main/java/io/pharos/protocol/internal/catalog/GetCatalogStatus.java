@@ -23,6 +23,9 @@ public record GetCatalogStatus(boolean sync, boolean withExclusions) implements 
     /** The entry of a broker's runtime info that says why it is behind. It is absent otherwise. */
     public static final String BEHIND_KEY = "pharosCatalogBehind";
 
+    /** The entry of a broker's runtime info with the number of its {@link Conflict}s. It is absent without any. */
+    public static final String CONFLICTS_KEY = "pharosCatalogConflicts";
+
     /** Part of the remark with which a broker refuses a subject whose change it lacks. */
     public static final String NOT_CAUGHT_UP = "this broker has not caught up yet";
 
@@ -34,14 +37,39 @@ public record GetCatalogStatus(boolean sync, boolean withExclusions) implements 
      * @param removals those that wait for {@link RepeatRemovals}
      * @param isCurrent whether the broker has compared its catalog with every member that may have a change for it
      * @param isBusy whether it has not finished catching up in time
+     * @param conflicts the changes that wait for {@link ResolveConflict}
      */
     public record Details(
             List<String> excludedTopics,
             List<String> laterTopics,
             List<Removal> removals,
             boolean isCurrent,
-            boolean isBusy) {
-        public static final Details NONE = new Details(List.of(), List.of(), List.of(), false, false);
+            boolean isBusy,
+            List<Conflict> conflicts) {
+        public static final Details NONE = new Details(List.of(), List.of(), List.of(), false, false, List.of());
+    }
+
+    /**
+     * A missed change that would destroy more than its operator has agreed to.
+     *
+     * @param stamp identifies the change
+     * @param change such as {@code the deletion of topic orders}
+     * @param reason why the group does not apply it
+     * @param ifApplied what the group loses by the change
+     * @param ifKept what it keeps otherwise
+     */
+    public record Conflict(
+            boolean isGroup, String name, long stamp, String change, String reason, String ifApplied, String ifKept) {
+
+        public String describe() {
+            return change + " waits for a decision, because " + reason + ". --apply " + ifApplied + "; --keep "
+                    + ifKept;
+        }
+
+        /** The arguments that name it on the command line. */
+        public String arguments() {
+            return (isGroup ? "--group " : "--topic ") + name;
+        }
     }
 
     /** Why a broker fetches nothing from a group. */

@@ -24,6 +24,9 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates,
     /** The field of a response to a peer's poll that has the roster. */
     public static final String PEER_FIELD = "pharosRoster";
 
+    /** The field of a registration with the groups that its broker has seen in the roster, and that the name servers have lost since. */
+    public static final String FORGOTTEN_FIELD = "pharosForgottenGroups";
+
     private static final String WHAT = "broker roster";
 
     /** Two running brokers that displace each other in the routes. */

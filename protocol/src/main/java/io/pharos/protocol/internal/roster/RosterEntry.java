@@ -164,6 +164,22 @@ public record RosterEntry(
 
     /** The later of two versions. The result does not depend on their order, so name servers converge. */
     public static RosterEntry later(RosterEntry one, RosterEntry other) {
-        return ORDER.compare(one, other) >= 0 ? one : other;
+        return ORDER.compare(one, other) >= 0 ? one.knowing(other) : other.knowing(one);
+    }
+
+    /** A name server that has missed the acceptance of a store reports the loss again, with a higher stamp and older knowledge. */
+    private RosterEntry knowing(RosterEntry earlier) {
+        MasterStore accepted = earlier.master;
+        boolean isAccepted = lostStore != null
+                && master != null
+                && accepted != null
+                && earlier.lostStore == null
+                && accepted.id.equals(master.id)
+                && accepted.superseded.contains(lostStore.id);
+        return isAccepted
+                ? with(replicas, stores, null)
+                        .withMaster(master.withSuperseded(accepted.superseded))
+                        .after(this, stamp)
+                : this;
     }
 }

@@ -23,6 +23,7 @@
  *   <li>{@code pharosStoreRuns} in a registration: see {@code StoreRuns}. The roster has the latest as {@code storeRun}, with {@code storeRunMillis}.
  *   <li>{@code pharosUndoneProgress} in the response: the progress of a run that the accepted store lacks
  *   <li>{@code pharosRemovedGroups} in a registration and its response: see {@code RemovedGroups}.
+ *   <li>{@code pharosForgottenGroups} in a registration: a roster with the groups that the name servers have lost.
  *   <li>{@code pharosRouteUsage} in a registration and its response: see {@code RouteUsage}.
  *   <li>{@code pharosStoreChange} in the response: the id of the group's last change of store, for a day
  *   <li>{@code pharosFormerName} in the response: {@code CLUSTER/NAME} before the last rename

@@ -18,6 +18,7 @@ import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.internal.registration.RouteUsage;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.DataVersion;
+import io.pharos.remoting.Connection;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -87,7 +89,7 @@ public final class NameServers implements AutoCloseable {
                 () -> inEpoch(state.get()),
                 orderTopics,
                 calls,
-                new Registrar.Tools(client::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
+                new Registrar.Tools(this::connect, NameLookup.system(lookups), clock, loop, new SecureRandom()));
         registrar.advertise(config.get(BrokerKeys.ADVERTISED_ADDRESSES));
         store = new StoreIdentity(
                 config.place(BrokerKeys.STORE_PATH_ROOT_DIR),
@@ -99,6 +101,11 @@ public final class NameServers implements AutoCloseable {
             store.responded(response, brokerId);
             fence.check(response.ext());
         });
+    }
+
+    private CompletableFuture<Connection> connect(String address) {
+        return client.connect(address)
+                .thenCompose(connection -> store.connected().thenApply(ready -> connection));
     }
 
     public static RegistrarSettings settings(BrokerConfig config) {

@@ -1,14 +1,16 @@
 package io.pharos.broker.registration.internal.feature;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.pharos.base.FileOps;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.replication.Epoch;
+import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.RemovedGroups;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.StoreClaim;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.internal.roster.StoreRuns;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,6 +38,7 @@ public final class StoreIdentity {
     private final AtomicReference<StoreClaim> claim;
 
     private volatile RemovedGroups removed = RemovedGroups.NONE;
+    private volatile @Nullable String forgotten;
 
     /** As the file has them. The claim of a chosen store stays so until the broker stops, because each name server must see it. */
     private volatile StoreRuns stored = StoreRuns.NONE;
@@ -50,6 +54,11 @@ public final class StoreIdentity {
 
         /** A name server has accepted the broker as the master, with the fields that {@link StoreId} names. */
         void accepted(ExtFields notices);
+
+        /** The broker has connected to a name server, and registers there once the result completes. */
+        default CompletableFuture<?> connected() {
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     StoreIdentity(Path directory, String name, String address, boolean isSecured) {
@@ -119,7 +128,31 @@ public final class StoreIdentity {
 
     ExtFields fields() {
         String removals = removed.text();
-        return removals == null ? claim().toExt() : Networks.plus(claim().toExt(), RemovedGroups.FIELD, removals);
+        ExtFields.Builder fields = ExtFields.builder();
+        claim().toExt().forEach(fields::put);
+        return fields.put(RemovedGroups.FIELD, removals)
+                .put(BrokerRoster.FORGOTTEN_FIELD, forgotten)
+                .build();
+    }
+
+    /** Sets the groups that further registrations bring back to the name servers' roster. */
+    public void carry(List<RosterEntry> groups) {
+        forgotten = groups.isEmpty() ? null : new String(new BrokerRoster(groups, List.of()).encode(), UTF_8);
+    }
+
+    /** Tells the name servers for the rest of this run that the store is a copy. */
+    public void claimCopy() {
+        claim.updateAndGet(StoreClaim::asClone);
+    }
+
+    /** Whether an operator has decided that this copy takes its original's place. */
+    public boolean isChosen() {
+        return claim().runs().isChosen();
+    }
+
+    CompletableFuture<Void> connected() {
+        return CompletableFuture.allOf(
+                listeners.stream().map(Listener::connected).toArray(CompletableFuture<?>[]::new));
     }
 
     void announced(long brokerId, CompletionStage<@Nullable Void> attempt) {

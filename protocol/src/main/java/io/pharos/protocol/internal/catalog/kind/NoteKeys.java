@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.catalog.kind;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /** Where the name servers' key-value store has notes for a broker group that is away. A value is a time in epoch milliseconds. */
@@ -19,7 +20,23 @@ public final class NoteKeys {
     /** The namespace of the retired groups that lack a change which the catalog does not bring them. */
     public static final String UNREACHED = "PHAROS_UNREACHED";
 
+    /** The namespace of the times that every later stamp must exceed: {@link #LATEST}, and one key for each {@link #removal}. */
+    public static final String STAMPS = "PHAROS_STAMPS";
+
+    /** In {@link #STAMPS}: the last change that a member has missed, and that has no note of its own. */
+    public static final String LATEST = "latest";
+
     private NoteKeys() {}
+
+    /** In {@link #STAMPS}: the changes up to this time that only the group has have ended with its removal. */
+    public static String removal(String brokerName) {
+        return "removed:" + brokerName;
+    }
+
+    /** Empty for a value that is no time. */
+    public static OptionalLong millisOf(String value) {
+        return value.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(value)) : OptionalLong.empty();
+    }
 
     /** The namespace of the users, topics and consumer groups that the catalog has changed without a group. */
     public static String changed(String brokerName) {

@@ -1,0 +1,61 @@
+package io.pharos.broker.catalog.internal;
+
+import io.pharos.protocol.internal.roster.RosterEntry;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes a store that comes from other name servers to a cluster which has its group already, such as a staging copy with
+ * production's {@code namesrvAddr}. A cluster that has moved with its roster knows the store at its former address. One thread uses it.
+ */
+final class HomeCluster {
+    static final String FILE = "last-cluster";
+
+    private final LocalFile<Place> file;
+
+    /** Where a store runs. The stored addresses are only compared, and never connected to. */
+    record Place(List<String> nameServers, String address) {}
+
+    /** {@code store} is null if it has no id. */
+    record Claim(Place place, String name, @Nullable String store) {}
+
+    HomeCluster(Path directory) {
+        file = new LocalFile<>(directory, FILE, Place.class, new Place(List.of(), ""));
+    }
+
+    Place last() {
+        return file.stored();
+    }
+
+    /** Whether none of these name servers was one of the store's last run. */
+    boolean hasMovedTo(Place place) {
+        return !last().nameServers.isEmpty() && Collections.disjoint(last().nameServers, place.nameServers);
+    }
+
+    /** {@code hasRival}: this broker is a master, and the name servers list another one for its group. */
+    boolean isStranger(Claim claim, Collection<RosterEntry> roster, boolean hasRival) {
+        List<RosterEntry> groups = roster.stream()
+                .filter(group -> group.state() == RosterEntry.State.MEMBER)
+                .filter(group ->
+                        group.name().equals(claim.name) || group.stores().containsValue(claim.store))
+                .toList();
+        return hasMovedTo(claim.place)
+                && (hasRival || !groups.isEmpty())
+                && groups.stream().noneMatch(group -> isKnownTo(group, claim));
+    }
+
+    private boolean isKnownTo(RosterEntry group, Claim claim) {
+        return group.replicas().entrySet().stream()
+                .anyMatch(replica -> replica.getValue().equals(claim.place.address)
+                        || (replica.getValue().equals(last().address)
+                                && claim.store != null
+                                && claim.store.equals(group.stores().get(replica.getKey()))));
+    }
+
+    void settle(Place place) {
+        file.store(place);
+    }
+}

@@ -1,0 +1,97 @@
+package io.pharos.broker.catalog.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pharos.broker.catalog.internal.HomeCluster.Claim;
+import io.pharos.broker.catalog.internal.HomeCluster.Place;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.roster.RosterEntry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a replica remembers of its cluster. Never regenerate the stored files. */
+class LocalFilesTest {
+    private static final Key TOPIC = new Key(CatalogKind.TOPIC, "orders");
+
+    @TempDir
+    private Path directory;
+
+    private void install(String name) throws IOException {
+        try (InputStream stored = LocalFilesTest.class.getResourceAsStream("/formats/" + name + ".json")) {
+            Files.copy(stored, directory.resolve(name));
+        }
+    }
+
+    @Test
+    void storedNamesLastUntilAllServersHaveResponded() throws IOException {
+        install(ServedNames.FILE);
+        ServedNames served = new ServedNames(directory);
+        assertThat(served.wasServed(TOPIC, witnesses -> witnesses.contains("c")))
+                .isFalse();
+        assertThat(served.wasServed(TOPIC, witnesses -> witnesses.contains("a")))
+                .isTrue();
+
+        served.compared(Set.of("a"), false, Set.of(), Set.of());
+        assertThat(served.wasServed(TOPIC, witnesses -> witnesses.contains("a")))
+                .isFalse();
+        assertThat(served.wasServed(TOPIC, witnesses -> false)).isTrue();
+
+        served.compared(Set.of("a", "c"), true, Set.of(), Set.of());
+        assertThat(new ServedNames(directory).wasServed(TOPIC, witnesses -> false))
+                .isFalse();
+    }
+
+    @Test
+    void tooManyNamesCountAsAll() {
+        ServedNames served = new ServedNames(directory);
+        IntStream.rangeClosed(0, ServedNames.MAX_NAMES)
+                .forEach(i -> served.served(new Key(CatalogKind.TOPIC, "t" + i)));
+        served.collect(key -> true, Set.of());
+
+        assertThat(new ServedNames(directory).wasServed(TOPIC, witnesses -> false))
+                .isTrue();
+    }
+
+    @Test
+    void corruptFileCountsAsMissing() throws IOException {
+        Files.writeString(directory.resolve(HomeCluster.FILE), "{");
+
+        assertThat(new HomeCluster(directory).hasMovedTo(new Place(List.of("other:9876"), "copy:1")))
+                .isFalse();
+    }
+
+    /** The store has last run at staging-b:10911, under staging1:9876. */
+    @ParameterizedTest
+    @CsvSource({
+        "a staging copy,                  prod1:9876,    b,     slave:10911,     mine,  true",
+        "a restored backup,               prod1:9876,    b,     slave:10911,     other, true",
+        "a renamed copy,                  prod1:9876,    other, slave:10911,     mine,  true",
+        "another cluster without its group, prod1:9876,  other, slave:10911,     other, false",
+        "a cluster that has moved,        prod1:9876,    b,     staging-b:10911, mine,  false",
+        "a new copy at a known address,   prod1:9876,    b,     copy:10911,      other, false",
+        "a disk that has moved,           staging1:9876, b,     slave:10911,     mine,  false"
+    })
+    void storeFromOtherNameServersIsAStrangerWhereItsGroupIsAnother(
+            String what, String nameServer, String name, String address, String store, boolean isStranger)
+            throws IOException {
+        install(HomeCluster.FILE);
+        RosterEntry group = new RosterEntry(name, "c", RosterEntry.State.MEMBER, 1, new TreeMap<>())
+                .with(new TreeMap<>(Map.of(1L, address)), new TreeMap<>(Map.of(1L, store)), null);
+        Claim claim = new Claim(new Place(List.of(nameServer), "copy:10911"), "b", "mine");
+
+        assertThat(new HomeCluster(directory).isStranger(claim, List.of(group), false))
+                .as(what)
+                .isEqualTo(isStranger);
+    }
+}
