@@ -1,16 +1,16 @@
 package io.pharos.admin.internal.catchup;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.compare.Differences;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,24 +36,16 @@ record Difference<T>(
             List<Metadata> sources,
             Function<Metadata, Map<String, T>> table,
             BiPredicate<T, T> isEqual) {
-        Set<String> names =
-                new TreeSet<>(sources.isEmpty() ? Set.of() : table.apply(target).keySet());
-        sources.forEach(source -> names.addAll(table.apply(source).keySet()));
+        Map<BrokerClient, Map<String, T>> sides = new LinkedHashMap<>();
+        Stream.concat(Stream.of(target), sources.stream()).forEach(side -> sides.put(side.broker(), table.apply(side)));
         List<Difference<T>> differences = new ArrayList<>();
-        for (String name : names) {
-            Map<BrokerClient, T> others = new LinkedHashMap<>();
-            sources.forEach(source -> Optional.ofNullable(table.apply(source).get(name))
-                    .ifPresent(value -> others.put(source.broker(), value)));
-            T own = table.apply(target).get(name);
-            if (own == null
-                    ? !others.isEmpty()
-                    : others.values().stream().noneMatch(value -> isEqual.test(own, value))) {
-                boolean areEqual = others.values().stream()
-                        .allMatch(
-                                value -> isEqual.test(others.values().iterator().next(), value));
-                differences.add(new Difference<>(kind, name, own, others, others.size() == sources.size(), areEqual));
+        new TreeMap<>(Differences.of(sides, isEqual)).forEach((name, others) -> {
+            T own = others.remove(target.broker());
+            if (own == null || others.values().stream().noneMatch(value -> isEqual.test(own, value))) {
+                differences.add(new Difference<>(
+                        kind, name, own, others, others.size() == sources.size(), Differences.agree(others, isEqual)));
             }
-        }
+        });
         return differences;
     }
 

@@ -1,10 +1,9 @@
 package io.pharos.admin.internal.catchup;
 
-import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.ResourceNames;
-import io.pharos.admin.internal.quota.QuotaAdmin;
+import io.pharos.admin.internal.compare.SharedTables;
 import io.pharos.admin.internal.topic.TopicExtension;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
@@ -16,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,33 +36,24 @@ record Metadata(
         Map<String, TopicConfig> topics) {
 
     static Metadata read(BrokerClient broker) {
-        List<UserDetails> accounts = BrokerUsers.of(broker).list();
-
+        SharedTables tables = SharedTables.read(broker, topic -> isShared(topic, broker));
         return new Metadata(
                 broker,
                 broker.config(),
                 broker.runtime().changedSettings(),
-                byName(accounts.stream().filter(BrokerUsers::isUser), UserDetails::name),
-                BrokerUsers.superCredentials(accounts),
-                byName(
-                        QuotaAdmin.read(broker).orElse(List.of()).stream(),
+                tables.users(),
+                tables.credentials(),
+                SharedTables.byName(
+                        Stream.ofNullable(tables.quotas()).flatMap(quotas -> quotas.values().stream()),
                         quota -> quota.subject().toString()),
-                byName(
-                        broker.groups().values().stream().filter(group -> !ResourceNames.isSystemGroup(group.name())),
-                        GroupConfig::name),
-                byName(
-                        broker.topics().values().stream().filter(topic -> isShared(topic.name(), broker)),
-                        TopicConfig::name));
+                tables.groups(),
+                tables.topics());
     }
 
     /** Only a broker can create the retry topic of a popped topic, which it does when it needs one. */
     private static boolean isShared(String topic, BrokerClient broker) {
         return !ResourceNames.isSystemTopic(topic, broker.ref())
                 && !(topic.startsWith(Names.RETRY) && Names.topicProblem(topic) != null);
-    }
-
-    private static <T> Map<String, T> byName(Stream<T> items, Function<T, String> name) {
-        return items.collect(Collectors.toMap(name, item -> item, (first, other) -> first, TreeMap::new));
     }
 
     /** As it will be after some removals. */

@@ -5,6 +5,8 @@ import io.pharos.admin.internal.cluster.AccessSettings;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
+import io.pharos.admin.internal.compare.Differences;
+import io.pharos.admin.internal.compare.SharedTables;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
@@ -151,16 +153,19 @@ final class AccessChecks {
                     expected.remove(name);
                     actual.remove(name);
                 });
-        List<String> differences = Stream.concat(expected.keySet().stream(), actual.keySet().stream())
-                .distinct()
+        List<String> differences = Differences.of(
+                        Map.of(first, expected, other, actual),
+                        (one, two) -> BrokerUsers.difference(one, two) == null)
+                .keySet()
+                .stream()
                 .sorted()
-                .flatMap(name -> {
+                .map(name -> {
                     UserDetails one = expected.get(name);
                     UserDetails two = actual.get(name);
                     String difference = one == null || two == null
                             ? "only on " + (one == null ? other : first).name()
                             : BrokerUsers.difference(one, two);
-                    return Stream.ofNullable(difference).map(what -> name + " (" + what + ")");
+                    return name + " (" + difference + ")";
                 })
                 .toList();
         boolean inFiles = Stream.concat(expected.values().stream(), actual.values().stream())
@@ -183,9 +188,7 @@ final class AccessChecks {
     }
 
     private static Map<String, UserDetails> byName(List<UserDetails> users) {
-        return users.stream()
-                .filter(user -> !user.source().equals("credentials"))
-                .collect(Collectors.toMap(UserDetails::name, user -> user, (first, second) -> first, TreeMap::new));
+        return SharedTables.byName(users.stream().filter(user -> !user.source().equals("credentials")), UserDetails::name);
     }
 
     private static Finding finding(String subject, String problem, String remedy) {

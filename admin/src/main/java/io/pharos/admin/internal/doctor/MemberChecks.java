@@ -2,24 +2,23 @@ package io.pharos.admin.internal.doctor;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Permissions;
-import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.compare.Differences;
+import io.pharos.admin.internal.compare.SharedTables;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.roster.RosterEntry;
-import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds broker groups that differ from each other, or from what the roster has recorded. */
@@ -81,24 +80,18 @@ final class MemberChecks {
     /** The number of queues is left out, because it may differ on purpose. */
     private static Map<String, Map<String, String>> topicsOf(BrokerClient broker) {
         Map<String, Map<String, String>> topics = new TreeMap<>();
-        for (TopicConfig topic : broker.topics().values()) {
-            if (ResourceNames.isUserTopic(topic.name(), broker.ref())) {
-                Map<String, String> settings = new TreeMap<>(topic.attributes());
-                settings.put("permission", Permissions.format(topic.permission()));
-                settings.put("ordered", Boolean.toString(topic.order()));
-                topics.put(topic.name(), settings);
-            }
-        }
+        SharedTables.topicsOf(broker, SharedTables.userTopics(broker)).forEach((name, topic) -> {
+            Map<String, String> settings = new TreeMap<>(topic.attributes());
+            settings.put("permission", Permissions.format(topic.permission()));
+            settings.put("ordered", Boolean.toString(topic.order()));
+            topics.put(name, settings);
+        });
         return topics;
     }
 
     private static Map<String, Map<String, String>> groupsOf(BrokerClient broker) {
         Map<String, Map<String, String>> groups = new TreeMap<>();
-        broker.groups().forEach((name, group) -> {
-            if (!ResourceNames.isSystemGroup(name)) {
-                groups.put(name, settingsOf(group));
-            }
-        });
+        SharedTables.groupsOf(broker).forEach((name, group) -> groups.put(name, settingsOf(group)));
         return groups;
     }
 
@@ -114,17 +107,15 @@ final class MemberChecks {
             List<BrokerClient> brokers,
             String type,
             Function<BrokerClient, Map<String, Map<String, String>>> table) {
-        // By cluster, name and broker.
+        // By cluster, broker and name.
         Map<String, Map<String, Map<String, Map<String, String>>>> clusters = new TreeMap<>();
         client.gather(brokers.size() > 1 ? brokers : List.<BrokerClient>of(), table)
                 .value()
-                .forEach((broker, entries) -> entries.forEach((name, settings) -> clusters.computeIfAbsent(
-                                broker.ref().cluster(), first -> new TreeMap<>())
-                        .computeIfAbsent(name, first -> new TreeMap<>())
-                        .put(broker.name(), settings)));
+                .forEach((broker, entries) -> clusters.computeIfAbsent(broker.ref().cluster(), first -> new TreeMap<>())
+                        .put(broker.name(), entries));
         List<Finding> findings = new ArrayList<>();
         clusters.values()
-                .forEach(names -> names.forEach((name, byBroker) -> {
+                .forEach(cluster -> new TreeMap<>(Differences.of(cluster)).forEach((name, byBroker) -> {
                     List<String> differences = differences(byBroker);
                     if (!differences.isEmpty() && findings.size() < MAX_FINDINGS) {
                         findings.add(new Finding(
@@ -164,20 +155,15 @@ final class MemberChecks {
     }
 
     static List<String> differences(Map<String, Map<String, String>> byBroker) {
-        Set<String> keys = new TreeSet<>();
-        byBroker.values().forEach(settings -> keys.addAll(settings.keySet()));
         List<String> differences = new ArrayList<>();
-        for (String key : keys) {
-            Map<String, List<String>> byValue = new TreeMap<>();
-            byBroker.forEach((broker, settings) -> byValue.computeIfAbsent(
-                            settings.getOrDefault(key, "not set"), first -> new ArrayList<>())
-                    .add(broker));
-            if (byValue.size() > 1) {
-                List<String> values = new ArrayList<>();
-                byValue.forEach((value, names) -> values.add(value + " on " + Examples.of(names, MAX_BROKERS)));
-                differences.add(key + " is " + String.join(" and ", values));
-            }
-        }
+        new TreeMap<>(Differences.of(byBroker)).forEach((key, settings) -> {
+            Map<String, List<String>> byValue = byBroker.keySet().stream()
+                    .collect(Collectors.groupingBy(
+                            broker -> settings.getOrDefault(broker, "not set"), TreeMap::new, Collectors.toList()));
+            List<String> values = new ArrayList<>();
+            byValue.forEach((value, names) -> values.add(value + " on " + Examples.of(names, MAX_BROKERS)));
+            differences.add(key + " is " + String.join(" and ", values));
+        });
         return differences;
     }
 }

@@ -1,12 +1,10 @@
 package io.pharos.app.internal.apply;
 
-import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
-import io.pharos.admin.internal.quota.QuotaAdmin;
+import io.pharos.admin.internal.compare.SharedTables;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.access.UserDetails;
@@ -18,7 +16,6 @@ import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,18 +53,8 @@ record BrokerState(
     }
 
     static BrokerState of(BrokerClient broker) {
-        Map<String, TopicConfig> topics = new TreeMap<>(broker.topics());
-        topics.keySet().removeIf(topic -> !ResourceNames.isUserTopic(topic, broker.ref()));
-        Map<String, GroupConfig> groups = new TreeMap<>(broker.groups());
-        groups.keySet().removeIf(ResourceNames::isSystemGroup);
-        Map<String, UserDetails> users = new TreeMap<>();
-        BrokerUsers.of(broker).list().stream()
-                .filter(BrokerUsers::isUser)
-                .forEach(user -> users.put(user.name(), user));
-        Map<QuotaSubject, Quota> quotas = QuotaAdmin.read(broker)
-                .map(all -> all.stream().collect(Collectors.toMap(Quota::subject, quota -> quota)))
-                .orElse(null);
-        return new BrokerState(broker, topics, groups, users, quotas);
+        SharedTables tables = SharedTables.read(broker, SharedTables.userTopics(broker));
+        return new BrokerState(broker, tables.topics(), tables.groups(), tables.users(), tables.quotas());
     }
 
     String name() {

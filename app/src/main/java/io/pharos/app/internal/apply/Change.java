@@ -1,10 +1,10 @@
 package io.pharos.app.internal.apply;
 
+import io.pharos.admin.internal.compare.Differences;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One step of a plan.
@@ -44,9 +44,10 @@ record Change(Kind action, Target target, String broker, String detail, boolean 
 
     /** The settings that differ, such as {@code queues 4 -> 8}. Empty if none does. */
     static String difference(Map<String, Object> before, Map<String, Object> after) {
-        return Stream.concat(after.keySet().stream(), before.keySet().stream())
-                .distinct()
-                .filter(key -> !Objects.equals(before.get(key), after.get(key)))
+        Map<String, Map<String, Object>> sides = new LinkedHashMap<>();
+        sides.put("file", after);
+        sides.put("broker", before);
+        return Differences.of(sides).keySet().stream()
                 .map(key -> key + " " + (before.isEmpty() ? "" : before.getOrDefault(key, "none") + " -> ")
                         + after.getOrDefault(key, "none"))
                 .collect(Collectors.joining(", "));
