@@ -58,6 +58,8 @@ class PrometheusTest {
                 // PauseTest reads that of paused groups.
                 assertThat(Monitoring.metrics())
                         .filteredOn(metric -> !metric.equals("pharos_group_paused"))
+                        // CatalogTest reads this one.
+                        .filteredOn(metric -> !metric.equals("pharos_catalog_conflicts"))
                         // HttpEndpointTest reads this one.
                         .filteredOn(metric -> !metric.equals("pharos_metrics_stale_seconds"))
                         .filteredOn(name -> !name.equals("pharos_discarded_transactions_total")

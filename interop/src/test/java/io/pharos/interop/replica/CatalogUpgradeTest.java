@@ -140,6 +140,42 @@ class CatalogUpgradeTest {
     }
 
     @Test
+    void groupsOfTwoReleasesBringEachOtherUpToDateAndKeepTheWayBack() throws Exception {
+        String old = PreviousBuild.RELEASE_1_3_0.classpath();
+        nameServer = "127.0.0.1:" + TestPorts.reserve();
+        new Server(lab, List.of(), old, "nameserver", nameServer, home.resolve("routes"), List.of());
+        Server a = broker("a", old);
+        Server b = broker("b", Lab.ownClasspath());
+        awaitBoth();
+        await().untilAsserted(() ->
+                assertThat(InProcessCommand.run(words("doctor")).output()).doesNotContain("is not active"));
+        Stream.of("topic create orders", "user create shop", "acl grant shop Pub Topic:orders")
+                .forEach(this::ok);
+
+        for (Server away : List.of(b, a)) {
+            String name = away == a ? "a" : "b";
+            Stream.of("topic create gone", "user create former").forEach(this::ok);
+            away.process().terminate();
+            Stream.of(
+                            "topic delete gone -y",
+                            "user delete former -y",
+                            "acl grant shop " + (away == a ? "Sub" : "Get") + " Topic:orders",
+                            "topic update orders -q " + (away == a ? 12 : 10))
+                    .forEach(this::ok);
+            away.restart();
+            await().untilAsserted(() -> assertThat(ok("user list -b " + name) + ok("topic list -b " + name))
+                    .contains(away == a ? "12" : "10")
+                    .doesNotContain("former", "gone"));
+        }
+        b.process().kill();
+        b.switchTo(old);
+
+        await().untilAsserted(() -> Stream.of("Pub", "Sub", "Get")
+                .forEach(action -> ok("acl check shop " + action + " Topic:orders -b a -b b")));
+        assertThat(InProcessCommand.run(words("doctor")).output()).doesNotContain("[drift]", "differ");
+    }
+
+    @Test
     void groupCatchesUpUnderApachesNameServer() {
         NameServer apache = lab.nameServer(NameServer.Kind.STOCK).awaitReady();
         nameServer = apache.address();

@@ -43,9 +43,19 @@ public final class BystanderRule {
         return history.sends.stream()
                 .filter(send -> send.key == null && !send.topic.equals(Names.SCRATCH))
                 .filter(send -> send.failure() != null || hasVanished(send))
+                .filter(send -> !awaitsMissedChange(send))
                 .filter(send -> conditions.isSettled(send.start(), send.end() + 1)
                         && conditions.acceptsSends(send.start(), send.end() + 1))
                 .map(send -> Finding.of(Finding.Kind.SEND_FAILED, send.client, "%s", send));
+    }
+
+    /** A group refuses a topic that has changed in its absence, while a group that may have the change is down. */
+    private boolean awaitsMissedChange(Send send) {
+        return String.valueOf(send.failure()).contains("topic " + send.topic + " has changed")
+                && conditions
+                        .groups()
+                        .anyMatch(group -> conditions.isMember(group, send.start())
+                                && !conditions.serves(group, send.start(), send.end()));
     }
 
     private boolean hasVanished(Send oneWay) {

@@ -105,7 +105,10 @@ public final class Conditions {
                 .map(outage -> outage.server)
                 .distinct()
                 .count();
-        return uninformed == nameServers
+        // The name servers have no note for a group that has had the change.
+        boolean isRestored = history.hadOutage(
+                change.start(), to, outage -> outage.kind == Verb.RESTORE && group.equals(outage.group));
+        return (uninformed == nameServers || isRestored)
                 && groups().noneMatch(other ->
                         !other.equals(group) && serves(other, from, to) && serves(other, change.start(), change.end()));
     }

@@ -184,7 +184,8 @@ public final class Generator {
             add("%s", kind < 80 ? "kill " + group + " " + seconds : outage(seconds));
         }
         pause(1, 20);
-        if (chance(nameServers == 1 && elected.isEmpty() ? 25 : 10)) {
+        // Without the state of its only controller, a group that is down needs a forced election.
+        if (chance(nameServers > 1 ? 10 : elected.isEmpty() ? 25 : 0)) {
             add("wipe %s %d", nameServer(), between(1, 5));
             pause(8, 15);
         }

@@ -51,7 +51,8 @@ public record SharedTables(
     }
 
     public static Map<String, TopicConfig> topicsOf(BrokerClient broker, Predicate<String> selected) {
-        return byName(broker.topics().values().stream().filter(topic -> selected.test(topic.name())), TopicConfig::name);
+        return byName(
+                broker.topics().values().stream().filter(topic -> selected.test(topic.name())), TopicConfig::name);
     }
 
     public static Map<String, GroupConfig> groupsOf(BrokerClient broker) {

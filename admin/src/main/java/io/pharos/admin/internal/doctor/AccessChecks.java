@@ -154,8 +154,7 @@ final class AccessChecks {
                     actual.remove(name);
                 });
         List<String> differences = Differences.of(
-                        Map.of(first, expected, other, actual),
-                        (one, two) -> BrokerUsers.difference(one, two) == null)
+                        Map.of(first, expected, other, actual), (one, two) -> BrokerUsers.difference(one, two) == null)
                 .keySet()
                 .stream()
                 .sorted()
@@ -188,7 +187,8 @@ final class AccessChecks {
     }
 
     private static Map<String, UserDetails> byName(List<UserDetails> users) {
-        return SharedTables.byName(users.stream().filter(user -> !user.source().equals("credentials")), UserDetails::name);
+        return SharedTables.byName(
+                users.stream().filter(user -> !user.source().equals("credentials")), UserDetails::name);
     }
 
     private static Finding finding(String subject, String problem, String remedy) {

@@ -111,7 +111,8 @@ final class MemberChecks {
         Map<String, Map<String, Map<String, Map<String, String>>>> clusters = new TreeMap<>();
         client.gather(brokers.size() > 1 ? brokers : List.<BrokerClient>of(), table)
                 .value()
-                .forEach((broker, entries) -> clusters.computeIfAbsent(broker.ref().cluster(), first -> new TreeMap<>())
+                .forEach((broker, entries) -> clusters.computeIfAbsent(
+                                broker.ref().cluster(), first -> new TreeMap<>())
                         .put(broker.name(), entries));
         List<Finding> findings = new ArrayList<>();
         clusters.values()

@@ -24,7 +24,9 @@ final class QuotaChecks {
     /** Skips brokers that cannot be asked, which other checks report. */
     static List<Finding> examine(AdminClient client, List<BrokerClient> brokers) {
         Map<String, Map<String, Map<QuotaSubject, Quota>>> clusters = new TreeMap<>();
-        client.gather(brokers, broker -> requireNonNullElse(SharedTables.quotasOf(broker), Map.<QuotaSubject, Quota>of()))
+        client.gather(
+                        brokers,
+                        broker -> requireNonNullElse(SharedTables.quotasOf(broker), Map.<QuotaSubject, Quota>of()))
                 .value()
                 .forEach((broker, quotas) -> clusters.computeIfAbsent(
                                 String.valueOf(broker.ref().cluster()), name -> new TreeMap<>())

@@ -186,6 +186,11 @@ public final class CatalogService implements StoreIdentity.Listener {
         }
     }
 
+    /** The address or the name servers may have changed, which a cluster's only group would otherwise record late. */
+    public void configured() {
+        ticks.set(0);
+    }
+
     public void tick() {
         exchange.advance(state -> state.ticked(sources.nowNanos()));
         if (exchange.state().isThawing(sources.nowNanos())) {

@@ -170,13 +170,10 @@ public record RosterEntry(
     /** A name server that has missed the acceptance of a store reports the loss again, with a higher stamp and older knowledge. */
     private RosterEntry knowing(RosterEntry earlier) {
         MasterStore accepted = earlier.master;
-        boolean isAccepted = lostStore != null
-                && master != null
-                && accepted != null
-                && earlier.lostStore == null
-                && accepted.id.equals(master.id)
-                && accepted.superseded.contains(lostStore.id);
-        return isAccepted
+        if (lostStore == null || master == null || accepted == null || earlier.lostStore != null) {
+            return this;
+        }
+        return accepted.id.equals(master.id) && accepted.superseded.contains(lostStore.id)
                 ? with(replicas, stores, null)
                         .withMaster(master.withSuperseded(accepted.superseded))
                         .after(this, stamp)

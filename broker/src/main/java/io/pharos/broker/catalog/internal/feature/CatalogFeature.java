@@ -83,6 +83,7 @@ public final class CatalogFeature implements Feature, MasterService {
                             .forEach(change -> all.call(1, change)));
         });
         store.listen(catalog);
+        broker.onConfigure(next -> catalog.configured());
         broker.onRecover(catalog::recover);
         broker.onStart(catalog::start);
         broker.onStart(() -> timer.every(CatalogService.PERIOD, catalog::tick));
