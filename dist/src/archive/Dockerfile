@@ -15,6 +15,7 @@ WORKDIR /var/lib/pharos
 VOLUME /var/lib/pharos
 # Native libraries for the network and for compression are unpacked here, also on a read-only root.
 VOLUME /tmp
+# Port 8082 serves the HTTP API beyond loopback only with --set httpServerPort=8082.
 EXPOSE 8081 8082 9876 10909 10911
 ENTRYPOINT ["/opt/pharos/current/bin/pharos"]
-CMD ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1", "--set", "httpServerPort=8082"]
+CMD ["standalone", "--bind", "0.0.0.0", "--set", "brokerIP1=127.0.0.1"]

@@ -40,6 +40,7 @@ import io.pharos.broker.order.internal.OrderedQueues;
 import io.pharos.broker.order.internal.OrderedReaders;
 import io.pharos.broker.order.internal.feature.OrderFeature;
 import io.pharos.broker.owed.internal.OwedMessages;
+import io.pharos.broker.pop.internal.UnfinishedKeys;
 import io.pharos.broker.pop.internal.feature.PopFeature;
 import io.pharos.broker.priority.internal.feature.PrioritiesFeature;
 import io.pharos.broker.producer.internal.feature.SendFeature;
@@ -116,7 +117,7 @@ final class BrokerFeatures {
 
     private record Sends(TimersFeature timers, TransactionsFeature transactions, SendFeature send) {}
 
-    private record Pops(FrontEndFeature frontEnds, LiteProgress lite) {}
+    private record Pops(FrontEndFeature frontEnds, LiteProgress lite, UnfinishedKeys keys) {}
 
     /** {@code listening} completes once the port is open. */
     BrokerFeatures(
@@ -268,7 +269,7 @@ final class BrokerFeatures {
                         consumers.pull.filters(),
                         context.clock()),
                 traces));
-        return new Pops(frontEnds, lite.progress());
+        return new Pops(frontEnds, lite.progress(), pops.service().unfinishedKeys());
     }
 
     private void addRetriesAndRepairs(State state, Consumers consumers, Retrying retrying, PopFeature pops) {
@@ -322,8 +323,9 @@ final class BrokerFeatures {
                 state.offsets.table(),
                 consumers.progress.lag(),
                 state.stats);
-        features.add(new OrderFeature(
-                context, storage, readers, frontEnds.cluster(), consumers.polls, pops.lite, threads.lanes()));
+        var peers = new OrderFeature.Peers(
+                frontEnds.cluster(), consumers.nameServers.store(), consumers.polls, pops.lite, pops.keys);
+        features.add(new OrderFeature(context, storage, readers, peers, threads.lanes()));
         var tables = new ApacheMaster.Tables(
                 state.topics, state.groups, state.offsets.table().replicated(), state.delays);
         var replication = features.add(new ReplicationFeature(

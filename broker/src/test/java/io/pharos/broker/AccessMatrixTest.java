@@ -69,6 +69,7 @@ import io.pharos.protocol.internal.lite.LiteSubscription;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.FindEarlierSends;
 import io.pharos.protocol.internal.order.GetLiteBacklog;
+import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.MoveSlots;
 import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.SlotMove;
@@ -360,9 +361,10 @@ class AccessMatrixTest {
                         LiteSubscription.Action.PARTIAL_ADD, "client-other", group, topic, List.of("a"), null))),
                 new PurgeTopic(topic, PurgeTopic.ALL, false, List.of()),
                 new GetBlockedKeys(group, topic, null),
-                new ExchangeSlots(topic, 0, group),
+                new ExchangeSlots(topic, 0, group, null, null),
                 new FindEarlierSends(topic, List.of()),
                 new GetLiteBacklog(topic, group, "a"),
+                LimitSlots.of(topic, LimitSlots.Limits.NONE),
                 MoveSlots.of(topic, new SlotMove(Slots.NONE, Slots.NONE, false, List.of())),
                 new ReleaseSlots(topic, ReleaseSlots.ALL),
                 new SkipMessage(group, topic, 0, SkipMessage.OLDEST, false),

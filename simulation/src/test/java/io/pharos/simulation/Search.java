@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -20,8 +19,7 @@ final class Search {
     private static final Path REPORTS = Path.of("target/simulation").toAbsolutePath();
 
     private final Duration shrinkTime;
-    private final Map<String, Integer> known = new TreeMap<>();
-    private final Map<String, Integer> unknown = new TreeMap<>();
+    private final Map<String, Integer> faults = new TreeMap<>();
     private final long startNanos = System.nanoTime();
     private double simulatedSeconds;
     private int runs;
@@ -30,7 +28,7 @@ final class Search {
         this.shrinkTime = shrinkTime;
     }
 
-    /** Returns false after a fault that is not known. */
+    /** Returns false after a fault. */
     boolean playSeed(long seed) throws IOException {
         Run.Result result = play(Generator.generate(seed), seed);
         System.out.printf("seed %d: %.0f simulated seconds%n", seed, result.seconds());
@@ -44,25 +42,15 @@ final class Search {
         return result;
     }
 
-    /** Returns false if the run has a fault that is not known. */
-    boolean judge(String name, Run.Result result) throws IOException {
-        boolean isClean = true;
+    private boolean judge(String name, Run.Result result) throws IOException {
         for (Finding finding : result.findings()) {
-            Optional<KnownFault> fault = KnownFault.explaining(finding, result);
-            if (fault.isEmpty()) {
-                isClean = false;
-                if (unknown.merge(finding.signature(), 1, Integer::sum) == 1) {
-                    report(name, result, finding);
-                } else {
-                    System.out.println(name + ": again " + finding.signature() + ", in " + save(name, result));
-                }
-            } else if (known.merge(fault.get().name(), 1, Integer::sum) == 1) {
-                System.out.printf(
-                        "%s: known fault %s, after %d s%n",
-                        name, fault.get(), realTime().toSeconds());
+            if (faults.merge(finding.signature(), 1, Integer::sum) == 1) {
+                report(name, result, finding);
+            } else {
+                System.out.println(name + ": again " + finding.signature() + ", in " + save(name, result));
             }
         }
-        return isClean;
+        return result.findings().isEmpty();
     }
 
     private void report(String name, Run.Result result, Finding finding) throws IOException {
@@ -125,7 +113,6 @@ final class Search {
                         simulatedSeconds,
                         realSeconds,
                         simulatedSeconds / realSeconds),
-                "Known faults: " + known,
-                "New faults: " + unknown);
+                "Faults: " + faults);
     }
 }

@@ -18,7 +18,6 @@ public final class SimulationMain {
 
     private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
     private static final int FIXED_SEEDS = 4;
-    private static final int ATTEMPTS = 8;
 
     private final Search search = new Search(Duration.ofSeconds(Long.getLong("shrink", Soak.count(0, 120))));
 
@@ -54,9 +53,6 @@ public final class SimulationMain {
                     check.run();
                     return true;
                 }));
-        for (KnownFault fault : KnownFault.values()) {
-            report("the known fault " + fault + " still shows", () -> stillShows(fault));
-        }
         for (Path file : list(SCENARIOS.resolve("fixed"))) {
             report("the scenario " + nameOf(file), () -> replay(file));
         }
@@ -67,20 +63,6 @@ public final class SimulationMain {
         report("seed " + seed, () -> search.playSeed(seed));
     }
 
-    /** Some faults need a certain order of threads, so it tries a few. */
-    private boolean stillShows(KnownFault fault) throws IOException {
-        Scenario scenario = read(SCENARIOS.resolve("known").resolve(fault + ".txt"));
-        for (long seed = 1; seed <= ATTEMPTS; seed++) {
-            Run.Result result = search.play(scenario, seed);
-            if (fault.showsIn(result)) {
-                return search.judge(fault.toString(), result);
-            }
-        }
-        System.out.println("If the fault is fixed, delete it in KnownFault, and move its scenario to scenarios/fixed.");
-        return false;
-    }
-
-    /** A known fault fails such a scenario too, because it could hide the one that the scenario is about. */
     private boolean replay(Path file) throws IOException {
         Run.Result result = search.play(read(file), Soak.seed());
         result.findings().forEach(System.out::println);

@@ -26,7 +26,7 @@ final class Exemptions {
                     """),
             entry(
                     "They need programs of their own, as in GeneratedMovesTest, or FollowingKeysTest.",
-                    "GET_SLOTS EXCHANGE_SLOTS MOVE_SLOTS RELEASE_SLOTS PUBLISH_SLOTS FIND_EARLIER_SENDS GET_LITE_BACKLOG"),
+                    "GET_SLOTS EXCHANGE_SLOTS MOVE_SLOTS LIMIT_SLOTS RELEASE_SLOTS PUBLISH_SLOTS FIND_EARLIER_SENDS GET_LITE_BACKLOG"),
             entry("Only the Spring starter sends it, and its own tests restart applications.", "RECORD_DECLARATION"),
             entry("The broker only passes them to a client.", """
                     GET_CONSUMER_RUNNING_INFO CONSUME_MESSAGE_DIRECTLY GET_CONSUMER_STATUS_FROM_CLIENT

@@ -4,6 +4,7 @@ import com.google.common.io.Closer;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.order.KeyMoves;
+import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -16,37 +17,37 @@ import io.pharos.bench.subject.BrokerGroup;
 import io.pharos.bench.subject.Server;
 import io.pharos.bench.subject.Subject;
 import io.pharos.client.PharosClient;
-import io.pharos.protocol.broker.CreateGroup;
-import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.order.GetSlots;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What a drain costs the keys of a topic that is read in order. */
+/** What it costs the keys of a topic that is read in order when one of three broker groups leaves or returns. */
 @Command(
         name = "move",
-        description = "The wait of moved keys, and the rate of the others, during a drain. The warm-up is in rounds.")
+        description = "How long a move of keys takes, the longest wait, and the peak lag. The warm-up is in rounds.")
 public final class MoveBenchmark extends Benchmark {
     private static final List<String> GROUPS = List.of("broker-a", "broker-b", "broker-c");
     private static final String TOPIC = "moving";
 
-    @Option(names = "--keys", description = "each with one message on its way")
-    private int keys = 256;
+    @Option(names = "--rate", description = "messages per second")
+    private int rate = 5_000;
 
     private record Cluster(String label) implements Subject {}
 
     public MoveBenchmark() {
-        super(3, "drain");
+        super(1, "pharos-and-grpc", "apache");
     }
 
     @Override
     protected void run(String workload, Runner runner, Closer opened) throws IOException {
-        require(keys >= 32, "--keys must be at least 32");
+        require(rate >= 500, "--rate must be at least 500");
         Server.Launcher launcher = launcher(List.of());
         Server server = Server.start(Server.Kind.PHAROS, launcher);
         opened.register(server::close);
@@ -55,6 +56,7 @@ public final class MoveBenchmark extends Benchmark {
                 new AdminConfig(List.of(nameServer), Duration.ofSeconds(30), null, null), Clock.system());
         opened.register(admin::close);
         int grpcPort = 0;
+        List<BrokerClient> masters = new ArrayList<>();
         for (String name : GROUPS) {
             grpcPort = Machine.freePort();
             Broker broker = opened.register(Broker.start(
@@ -71,7 +73,7 @@ public final class MoveBenchmark extends Benchmark {
             BrokerClient master =
                     new BrokerClient(admin, new BrokerRef("bench", name, "127.0.0.1:" + broker.port(), List.of()));
             master.putTopic(BrokerGroup.topic(TOPIC));
-            master.call(new CreateGroup(GroupConfig.of(TOPIC).withAttributes(Map.of("+key.max.inflight", "1"))));
+            masters.add(master);
         }
         PharosClient client = PharosClient.connect(nameServer);
         opened.register(client::close);
@@ -80,34 +82,54 @@ public final class MoveBenchmark extends Benchmark {
             Machine.requireInTime(start, "the route lacks a broker group");
             Machine.pause(Duration.ofMillis(100));
         }
-        KeyMoves moves = new KeyMoves(admin);
-        var unused = moves.rebalance(TOPIC);
-        KeyLoops load = opened.register(new KeyLoops(client, grpcPort, TOPIC, keys));
+        var unused = new KeyMoves(admin).rebalance(TOPIC);
+        KeyLoad load = opened.register(new KeyLoad(client, TOPIC));
+        if (workload.equals("apache")) {
+            load.sendByApache(nameServer, rate);
+        } else {
+            load.sendByPharosAndGrpc(client, grpcPort, rate);
+        }
         runner.measure(
-                workload, new Cluster("Pharos"), WarmUp.rounds(warmUp, 0), turn -> measure(load, moves, turn.time()));
+                workload, new Cluster("Pharos"), WarmUp.rounds(warmUp, 0), turn -> measure(load, masters, turn.time()));
     }
 
-    /** The first step of a drain moves the keys. They return after the measurement. */
-    private static Map<String, Double> measure(KeyLoops load, KeyMoves moves, Duration time) throws IOException {
-        KeyLoops.Period before = load.observe(time, () -> {});
-        KeyLoops.Period during = load.observe(time, () -> moves.leave(GROUPS.get(0)));
-        moves.returned(GROUPS.get(0));
-        load.awaitEachKey();
-        Map<Boolean, List<Integer>> byMove = IntStream.range(0, before.keys().size())
-                .boxed()
-                .collect(Collectors.partitioningBy(
-                        key -> before.keys().get(key).broker().equals(GROUPS.get(0))));
-        List<Integer> moved = byMove.getOrDefault(true, List.of());
-        List<Integer> staying = byMove.getOrDefault(false, List.of());
-        if (moved.isEmpty()
-                || moved.stream()
-                        .anyMatch(key -> during.keys().get(key).broker().equals(GROUPS.get(0)))) {
-            throw new IOException("the keys have not moved");
-        }
+    /** The first group leaves in one round, and returns in the next. */
+    private static Map<String, Double> measure(KeyLoad load, List<BrokerClient> masters, Duration time)
+            throws IOException {
+        load.awaitCalm();
+        KeyLoad.Period before = load.observe(() -> Machine.pause(time));
+        BrokerClient last = masters.get(masters.size() - 1);
+        boolean leaves = status(last).slots().owners().size() == GROUPS.size();
+        int slots = (GROUPS.size() - (leaves ? 1 : 0)) * BrokerGroup.QUEUES;
+        AtomicLong nanos = new AtomicLong();
+        KeyLoad.Period during = load.observe(() -> {
+            long start = System.nanoTime();
+            OrderedStops stops = new OrderedStops(last.client());
+            var unused = leaves
+                    ? stops.setFence(GROUPS.get(0), null, "benchmark", null)
+                    : stops.liftFence(GROUPS.get(0), null);
+            BooleanSupplier hasEnded = () -> {
+                GetSlots.Status status = status(last);
+                return status.slots().places().size() == slots && status.phase() == GetSlots.Phase.SETTLED;
+            };
+            if (!last.client().poller().until(Duration.ofMinutes(3), hasEnded)) {
+                throw new IOException("the keys have not moved");
+            }
+            nanos.set(System.nanoTime() - start);
+            Machine.pause(time);
+        });
         return Map.of(
-                "longest wait of a moved key, ms", during.longestWaitMillis(moved),
-                "longest wait before the move, ms", before.longestWaitMillis(moved),
-                "staying keys before: messages/s", before.rate(staying),
-                "staying keys: share of their rate", during.rate(staying) / before.rate(staying));
+                "duration of the move, s",
+                nanos.get() / 1e9,
+                "longest wait, ms",
+                during.longestWaitMillis(),
+                "longest wait before the move, ms",
+                before.longestWaitMillis(),
+                "peak lag, messages",
+                (double) during.peakLag());
+    }
+
+    private static GetSlots.Status status(BrokerClient master) {
+        return master.read(new GetSlots(TOPIC), GetSlots::decodeStatus).get(0);
     }
 }

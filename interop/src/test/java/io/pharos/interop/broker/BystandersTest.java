@@ -25,6 +25,8 @@ import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.Sender;
 import io.pharos.interop.peer.Tmpfs;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.suite.internal.Tags;
@@ -168,12 +170,20 @@ class BystandersTest {
     void slotsAreOnBothGroups() {
         awaitWritable(Set.of("a", "b"));
         for (String topic : changed) {
-            await().untilAsserted(() ->
-                    assertThat(groupsOf(route(topic).fixedOrder())).as(topic).containsExactlyInAnyOrder("a", "b"));
+            await().untilAsserted(
+                            () -> assertThat(slots(topic).owners()).as(topic).containsExactly("a", "b"));
+            assertThat(route(topic).fixedOrder()).isEmpty();
             senders.forEach(sender -> sender.refreshRoute(topic));
             behindProxy.send(topic, "before", "tag");
         }
-        assertThat(route(UNTOUCHED).fixedOrder()).isEmpty();
+        assertThat(slots(UNTOUCHED)).isEqualTo(Slots.NONE);
+    }
+
+    private Slots slots(String topic) {
+        return BrokerClient.at(admin, a.address())
+                .read(new GetSlots(topic), GetSlots::decodeStatus)
+                .get(0)
+                .slots();
     }
 
     @Test
@@ -213,7 +223,7 @@ class BystandersTest {
         }
     }
 
-    /** Apache RocketMQ's usual restart of a broker. It comes last, because the masters then end the slots. */
+    /** Apache RocketMQ's usual restart of a broker. It comes last, because the masters then move the keys. */
     @Test
     @Order(Order.DEFAULT + 1)
     void groupWhoseWritesMqadminHasStoppedWarnsAfterItsRestart() {

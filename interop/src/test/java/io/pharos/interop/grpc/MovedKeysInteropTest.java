@@ -15,11 +15,15 @@ import io.pharos.interop.agent.LaggingBodies;
 import io.pharos.interop.peer.ApplicationHost;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.LabRestart;
 import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.PopPeers;
+import io.pharos.interop.peer.PreviousBuild;
 import io.pharos.interop.peer.Release;
 import io.pharos.interop.peer.TcpBalancer;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -59,6 +63,9 @@ class MovedKeysInteropTest {
     private final List<NameServer> nameServers = new ArrayList<>();
     private int groups;
 
+    /** Of the brokers that start, and of the commands. */
+    private String build = Lab.ownClasspath();
+
     @AfterEach
     void stop() {
         isStopping = true;
@@ -67,17 +74,41 @@ class MovedKeysInteropTest {
 
     @Test
     void keysKeepTheirOrder() throws IOException, InterruptedException {
-        changePharos(false);
+        changePharos(Run.SHORT);
     }
 
     @Test
     @Tag(Tags.SOAK)
     void keysKeepTheirOrderThroughAKillDuringAMoveAndARestartOfEverything() throws IOException, InterruptedException {
-        changePharos(true);
+        changePharos(Run.WITH_A_KILL);
     }
 
-    private void changePharos(boolean withFaults) throws IOException, InterruptedException {
-        for (int count = withFaults ? 2 : 1; count > 0; count--) {
+    /** The simulation covers this in CI, with a stand-in for the proxy. */
+    @Test
+    @Tag(Tags.SOAK)
+    void keysBehindApachesProxyKeepTheirOrderFromOneGroupToThreeAndThroughARestart()
+            throws IOException, InterruptedException {
+        changePharos(Run.FROM_ONE_GROUP);
+    }
+
+    /** {@code KeyMovesTest} ends such slots in CI, without a broker of that release. */
+    @Test
+    @Tag(Tags.SOAK)
+    void keysKeepTheirOrderThroughAnUpgradeThatEndsTheUnevenSlotsOfRelease130()
+            throws IOException, InterruptedException {
+        build = PreviousBuild.RELEASE_1_3_0.classpath();
+        changePharos(Run.FROM_RELEASE_1_3_0);
+    }
+
+    private enum Run {
+        SHORT,
+        WITH_A_KILL,
+        FROM_ONE_GROUP,
+        FROM_RELEASE_1_3_0
+    }
+
+    private void changePharos(Run run) throws IOException, InterruptedException {
+        for (int count = run == Run.SHORT ? 1 : 2; count > 0; count--) {
             nameServers.add(lab.nameServer(NameServer.Kind.PHAROS));
         }
         Map<String, Integer> ports = Maps.toMap(List.of("a", "b", "c"), name -> TestPorts.reserve());
@@ -86,8 +117,9 @@ class MovedKeysInteropTest {
                 .with("permissionGraceSeconds", "8")
                 .with("grpcRouteMode", "PROXY")
                 .with("grpcServerPort", Integer.toString(ports.get(name)));
-        List<Broker> brokers = startBrokers(specs);
-        List<Integer> balanced = new CopyOnWriteArrayList<>(List.of(ports.get("b")));
+        List<String> first = run == Run.FROM_ONE_GROUP ? List.of("a") : List.of("a", "b");
+        List<Broker> brokers = startBrokers(first, specs);
+        List<Integer> balanced = new CopyOnWriteArrayList<>(List.of(ports.get(first.get(first.size() - 1))));
         run("group create keyed --attribute key.max.inflight=1");
         run("group create ordered --ordered");
         try (TcpBalancer balancer = new TcpBalancer(() -> List.copyOf(balanced));
@@ -106,14 +138,25 @@ class MovedKeysInteropTest {
                             body -> own.send(Message.of("orders", body).withOrderingKey(LaggingBodies.keyOf(body))));
                 }
             });
+            if (run == Run.FROM_ONE_GROUP) {
+                sendBehindApachesProxy();
+            }
             startLoad();
-            brokers.add(start(specs.apply("c")));
-            run("broker add c -y");
-            assertThat(nameServers.get(0).route("orders").body()).containsPattern("orderTopicConf[^,]*c:");
-            balanced.add(ports.get("c"));
-            if (withFaults) {
+            for (String name : run == Run.FROM_ONE_GROUP ? List.of("b", "c") : List.of("c")) {
+                brokers.add(start(specs.apply(name)));
+                run("broker add " + name + " -y");
+                balanced.add(ports.get(name));
+            }
+            balanced.remove(ports.get("a"));
+            if (run == Run.FROM_RELEASE_1_3_0) {
+                assertThat(nameServers.get(0).route("orders").body()).containsPattern("orderTopicConf[^,]*c:");
+                build = Lab.ownClasspath();
+                brokers.forEach(broker -> broker.install(build));
+                restartEverything(brokers);
+            }
+            assertThat(nameServers.get(0).route("orders").body()).doesNotContain("orderTopicConf");
+            if (run == Run.WITH_A_KILL) {
                 // The move lasts until the old routes have expired. Only the sends of this master may fail.
-
                 mayFail = true;
                 brokers.get(0).child().kill();
                 brokers.get(0).restart();
@@ -122,13 +165,31 @@ class MovedKeysInteropTest {
             }
             run("drain a -y --deadline 3m");
             run("topic update orders -q 8");
-            if (withFaults) {
+            if (run == Run.WITH_A_KILL || run == Run.FROM_ONE_GROUP) {
                 brokers.get(0).child().terminate();
                 restartEverything(brokers);
             }
 
             assertThat(countOutOfOrder()).isZero();
+            assertEvenShares(own);
         }
+    }
+
+    private void sendBehindApachesProxy() throws IOException {
+        String proxy = new PopPeers(lab).proxy(addresses(), "\"topicRouteServiceCacheRefreshSeconds\": 1,");
+        ApplicationHost host = ApplicationHost.grpc(lab, "GrpcListenerAgent", proxy, this::record);
+        producers.put("proxied", (number, bodies) -> send(host, bodies));
+    }
+
+    /** Consecutive numbers have consecutive hashes, so they spread evenly. */
+    private void assertEvenShares(Producer producer) {
+        int perQueue = 10;
+        Map<MessageQueue, Long> shares = IntStream.range(0, 16 * perQueue)
+                .mapToObj(key -> producer.send(Message.of("orders", LaggingBodies.of("share", 0))
+                                .withOrderingKey(Character.toString(0x100 + key)))
+                        .queue())
+                .collect(Collectors.groupingBy(queue -> queue, Collectors.counting()));
+        assertThat(shares.values()).hasSize(16).containsOnly((long) perQueue);
     }
 
     private void restartEverything(List<Broker> brokers) throws InterruptedException {
@@ -181,7 +242,7 @@ class MovedKeysInteropTest {
     @Tag(Tags.SOAK)
     void apacheRocketMqLetsMovedKeysOvertake() throws IOException {
         nameServers.add(lab.nameServer(NameServer.Kind.STOCK));
-        startBrokers(name -> BrokerSpec.master(name, addresses()));
+        startBrokers(List.of("a", "b"), name -> BrokerSpec.master(name, addresses()));
         start(BrokerSpec.master("c", addresses()));
         startLoad();
 
@@ -190,19 +251,26 @@ class MovedKeysInteropTest {
         assertThat(countOutOfOrder()).isPositive();
     }
 
-    private List<Broker> startBrokers(Function<String, BrokerSpec> specs) {
+    private List<Broker> startBrokers(List<String> names, Function<String, BrokerSpec> specs) {
         List<Broker> brokers =
-                Stream.of("a", "b").map(specs).map(this::start).collect(Collectors.toCollection(ArrayList::new));
+                names.stream().map(specs).map(this::start).collect(Collectors.toCollection(ArrayList::new));
         run("topic create orders -q 4 --attribute message.type=FIFO");
         return brokers;
     }
 
     private Broker start(BrokerSpec spec) {
-        return lab.broker(spec).awaitRegistered(nameServers.toArray(NameServer[]::new));
+        return lab.broker(spec, build).awaitRegistered(nameServers.toArray(NameServer[]::new));
     }
 
     private void run(String line) {
-        InProcessCommand command = InProcessCommand.run((line + " -n " + addresses()).split(" ", -1));
+        String[] arguments = (line + " -n " + addresses()).split(" ", -1);
+        if (!build.equals(Lab.ownClasspath())) {
+            ChildJvm released = lab.pharos(List.of(), build, List.of(arguments));
+            await().atMost(Duration.ofMinutes(3)).until(() -> !released.isAlive());
+            assertThat(released.exitCode()).as(line).isZero();
+            return;
+        }
+        InProcessCommand command = InProcessCommand.run(arguments);
         assertThat(command.exitCode()).as(command.output()).isZero();
     }
 

@@ -27,10 +27,10 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private final ChildJvm.Launch launch;
     private final String name;
     private final String host;
     private final int port;
+    private ChildJvm.Launch launch;
     private ChildJvm child;
 
     Broker(ChildJvm.Launch launch, BrokerSpec spec, int port) {
@@ -76,6 +76,17 @@ public final class Broker implements AutoCloseable {
                 .atMost(START)
                 .failFast("broker " + name + " has ended; see " + launch.directory(), () -> !child.isAlive())
                 .ignoreExceptions();
+    }
+
+    /** Lets it run another build of Pharos from its next start on. */
+    public void install(String classpath) {
+        launch = new ChildJvm.Launch(
+                launch.prefix(),
+                launch.directory(),
+                classpath,
+                launch.options(),
+                launch.mainClass(),
+                launch.arguments());
     }
 
     /** Starts it again after its process has ended. */

@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.namesrv.GetBrokerMemberGroup;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.BrokerData;
@@ -56,7 +57,7 @@ final class QueryHandlers {
                 request.acceptStandardJsonOnly(),
                 request.zoneMode(),
                 request.zoneName(),
-                exchange.command().version(),
+                exchange,
                 networkOf(exchange));
         return withAliases(networks.translate(query, routes.route(query, request.revision())), exchange);
     }
@@ -87,11 +88,14 @@ final class QueryHandlers {
             boolean acceptStandardJsonOnly,
             boolean zoneMode,
             @Nullable String zone,
-            int version,
+            Exchange exchange,
             @Nullable String network) {
-        boolean strict = version >= FIRST_STANDARD_VERSION || acceptStandardJsonOnly;
+        boolean strict = exchange.command().version() >= FIRST_STANDARD_VERSION || acceptStandardJsonOnly;
+        // Our tools of every release judge a broker group by its queues in the route.
+        boolean followsSlots =
+                wantsOwnAddresses(exchange) || exchange.command().ext().get(Slots.FOLLOWER_FIELD) != null;
         if (!zoneMode || zone == null || zone.isBlank()) {
-            return new RouteQuery(topic, strict, null, network);
+            return new RouteQuery(topic, strict, null, network, followsSlots);
         }
         if (zone.length() > MAX_ZONE) {
             // Responses are cached by zone, and each watch subscription stores its zone.
@@ -100,7 +104,7 @@ final class QueryHandlers {
                     "header field __ZONE_NAME is [" + Quoted.bounded(zone) + "]; it may have " + MAX_ZONE
                             + " characters");
         }
-        return new RouteQuery(topic, strict, zone, network);
+        return new RouteQuery(topic, strict, zone, network, followsSlots);
     }
 
     Reply clusterInfo(Exchange exchange) {

@@ -35,7 +35,7 @@ final class WatchHandlers {
                                 request.acceptStandardJsonOnly(),
                                 request.zoneMode(),
                                 request.zoneName(),
-                                exchange.command().version(),
+                                exchange,
                                 aliases.networkOf(exchange.connection()))));
     }
 

@@ -4,16 +4,22 @@ import io.pharos.protocol.internal.order.SlotPlans;
 import io.pharos.protocol.internal.order.Slots;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The source of a route's {@code orderTopicConf}. Apache RocketMQ's Java and C++ producers send every message to the queues that
- * this field lists, whatever the rest of the route says about their groups. Immutable.
- */
+/** What decides the queues of a topic's keys, beside the registrations of its brokers. Immutable. */
 sealed interface QueueOrder {
-    /** The field for one response; null to leave it out. */
+    /**
+     * The {@code orderTopicConf} of one response; null to leave it out. Apache RocketMQ's Java and C++ producers send every message to
+     * the queues that it lists, whatever the rest of the route says about their groups.
+     */
     @Nullable
     String textFor(RouteDecision decision);
+
+    /** The only queues that a response offers to producers which follow routes, by broker group; null for all writable ones. */
+    default @Nullable Map<String, Integer> offeredIn(RouteDecision decision) {
+        return null;
+    }
 
     /** By topic. An operator's entry takes precedence over slots. */
     static Map<String, QueueOrder> of(RouteSettings settings) {
@@ -32,20 +38,27 @@ sealed interface QueueOrder {
     }
 
     /**
-     * The slots that the masters have published. Producers without keys use them too, so a response lists only its writable queues.
-     *
-     * <p>If some slots are elsewhere, a topic with one slot for each queue gets a plain route. From that, Pharos's clients of every
-     * release compute the same placement, and wait for a group that is down. In other topics, only the unavailable slots move.
+     * The slots that the masters have published. With one slot for each writable queue, they leave the route as it is. During a
+     * move, or just before one, the route offers only the queues with slots. That never hides a queue while one of those is unusable.
      */
     record FromSlots(Slots slots) implements QueueOrder {
+        /** Only slots that are not plain need the field: those of Pharos 1.3.0, and of a move that waits for a broker group. */
         @Override
         public @Nullable String textFor(RouteDecision decision) {
             Map<String, Integer> writable = decision.writableQueues();
-            if (writable.isEmpty()) {
-                return null;
-            }
-            Slots confined = SlotPlans.confine(slots, writable);
-            return slots.isPlain() && !confined.runs().equals(slots.runs()) ? null : confined.routeText();
+            return slots.isPlain() || writable.isEmpty()
+                    ? null
+                    : SlotPlans.confine(slots, writable, writable.keySet()).routeText();
+        }
+
+        @Override
+        public @Nullable Map<String, Integer> offeredIn(RouteDecision decision) {
+            Map<String, Integer> writable = decision.writableQueues();
+            boolean isUsable = slots.isPlain()
+                    && slots.runs().stream().allMatch(run -> run.count() <= writable.getOrDefault(run.broker(), 0));
+            return isUsable
+                    ? slots.runs().stream().collect(Collectors.toMap(Slots.Run::broker, Slots.Run::count))
+                    : null;
         }
     }
 }

@@ -80,15 +80,17 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
         return new RouteDecision(topic, zone, nearby, parts);
     }
 
-    /** Builds the route for the response. */
-    TopicRoute route(Map<String, Integer> reservedQueues) {
+    /** Builds the route for the response. See {@link RouteQuery#followsSlots}. */
+    TopicRoute route(Map<String, Integer> reservedQueues, boolean followsSlots) {
+        QueueOrder order = topic.order();
+        Map<String, Integer> offered = order == null || followsSlots ? null : order.offeredIn(this);
         List<BrokerData> brokers = new ArrayList<>(parts.size());
         List<QueueData> queues = new ArrayList<>(parts.size());
         Map<String, List<String>> filters = new HashMap<>();
         for (Part part : parts) {
             if (!part.leftOut()) {
                 brokers.add(part.data());
-                queues.add(part.queues());
+                queues.add(offered == null ? part.queues() : narrowed(part.queues(), offered));
                 if (part.group().hasFilterServers()) {
                     for (Member member : part.group().members()) {
                         if (!member.filterServers().isEmpty()) {
@@ -159,6 +161,13 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
             stops.add(WriteStop.NO_MASTER);
         }
         return stops;
+    }
+
+    private static QueueData narrowed(QueueData queues, Map<String, Integer> offered) {
+        Integer count = offered.get(queues.brokerName());
+        return count == null
+                ? readOnly(queues)
+                : new QueueData(queues.brokerName(), queues.readQueues(), count, queues.permission(), queues.sysFlag());
     }
 
     private static QueueData readOnly(QueueData registered) {

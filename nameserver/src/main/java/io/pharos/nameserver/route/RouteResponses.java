@@ -1,5 +1,7 @@
 package io.pharos.nameserver.route;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.pharos.protocol.extension.ExtensionCodes;
 import io.pharos.protocol.extension.RouteRevision;
 import io.pharos.protocol.frame.Command;
@@ -25,7 +27,7 @@ final class RouteResponses {
     private final QueueReservations reservations;
     private final ResponseCache<String, CachedResponse> strict;
     private final ResponseCache<String, CachedResponse> lenient;
-    private final ResponseCache<ZoneKey, CachedResponse> zoned;
+    private final ResponseCache<Variant, CachedResponse> variants;
 
     /**
      * Creates an empty cache.
@@ -45,7 +47,7 @@ final class RouteResponses {
         this.diagnoser = diagnoser;
         this.strict = cache(maxBytes * 2 / 5);
         this.lenient = cache(maxBytes * 2 / 5);
-        this.zoned = cache(maxBytes / 5);
+        this.variants = cache(maxBytes / 5);
     }
 
     /**
@@ -58,16 +60,18 @@ final class RouteResponses {
         if (topic.isEmpty()) {
             return notFound(topic, query, knownRevision);
         }
-        if (query.zone() != null) {
-            ZoneKey key = new ZoneKey(topic.name(), query.zone().toLowerCase(Locale.ROOT), query.strict());
-            return respond(zoned, key, query, topic, knownRevision);
+        boolean isWhole = query.followsSlots() && topic.order() != null;
+        if (query.zone() != null || isWhole) {
+            String zone = requireNonNullElse(query.zone(), "").toLowerCase(Locale.ROOT);
+            Variant key = new Variant(topic.name(), zone, query.strict(), isWhole);
+            return respond(variants, key, query, topic, knownRevision);
         }
         return respond(query.strict() ? strict : lenient, topic.name(), query, topic, knownRevision);
     }
 
     /** The size of the cache in bytes, including overhead. */
     long keptBytes() {
-        return strict.bytes() + lenient.bytes() + zoned.bytes();
+        return strict.bytes() + lenient.bytes() + variants.bytes();
     }
 
     /** Returns Apache RocketMQ's response plus the likely cause. The name is arbitrary input, so it is truncated. */
@@ -100,7 +104,8 @@ final class RouteResponses {
                 return unchanged(ext);
             }
             RouteDecision decision = RouteDecision.of(topic, query.zone());
-            byte[] body = encoder.encode(decision.route(reservations.of(decision)), query.strict());
+            byte[] body =
+                    encoder.encode(decision.route(reservations.of(decision), query.followsSlots()), query.strict());
             known = new CachedResponse(topic, revision, Reply.ok(ext, body), body.length);
             cache.offer(key, known);
         }
@@ -130,7 +135,7 @@ final class RouteResponses {
         return new ResponseCache<>(maxBytes, response -> response.bytes() + ENTRY_BYTES);
     }
 
-    private record ZoneKey(String topic, String zone, boolean strict) {}
+    private record Variant(String topic, String zone, boolean strict, boolean isWhole) {}
 
     private record CachedResponse(Topic topic, String revision, Reply reply, int bytes) {}
 }

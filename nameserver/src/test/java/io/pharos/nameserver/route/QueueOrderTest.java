@@ -77,13 +77,17 @@ class QueueOrderTest {
         }
     }
 
-    /** Empty if the route lists no queues. */
-    private String order() {
-        String route = UTF_8.decode(server.routes
-                        .route(new RouteQuery("orders", true, zone))
+    private String route(boolean followsSlots) {
+        return UTF_8.decode(server.routes
+                        .route(new RouteQuery("orders", true, zone, null, followsSlots))
                         .body()
                         .duplicate())
                 .toString();
+    }
+
+    /** Empty if the route lists no queues. */
+    private String order() {
+        String route = route(false);
         return route.contains(" order ") ? route.split(" order ", -1)[1] : "";
     }
 
@@ -102,11 +106,24 @@ class QueueOrderTest {
     @EnumSource
     void topicWithOneSlotForEachQueueGetsAPlainRoute(Outage outage) {
         start(PLAIN, Map.of());
-        assertThat(order()).isEqualTo(PLAIN);
+        assertThat(order()).isEmpty();
 
         cause(outage);
 
         assertThat(order()).isEmpty();
+        assertThat(route(false)).isEqualTo(route(true));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void routeOffersOnlyTheQueueInWhichKeysGatherUnlessThatIsUnusable(Outage outage) {
+        start("b:1", Map.of());
+        assertThat(route(false)).isNotEqualTo(route(true));
+        assertThat(order()).isEmpty();
+
+        cause(outage);
+
+        assertThat(route(false)).isEqualTo(route(true));
     }
 
     @ParameterizedTest

@@ -62,6 +62,7 @@ import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.FindEarlierSends;
 import io.pharos.protocol.internal.order.GetLiteBacklog;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.MoveSlots;
 import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.pop.GetBlockedKeys;
@@ -233,6 +234,7 @@ public final class BrokerRequests {
             FindEarlierSends.SPEC,
             GetLiteBacklog.SPEC,
             MoveSlots.SPEC,
+            LimitSlots.SPEC,
             ReleaseSlots.SPEC,
             UserRequest.CREATE,
             UserRequest.UPDATE,

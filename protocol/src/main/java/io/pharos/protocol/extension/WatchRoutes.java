@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.route.WatchList;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public record WatchRoutes(
 
     @Override
     public ExtFields toExt() {
-        return HeaderMapper.encode(this);
+        // Clients before 1.3 watch routes too, and know no slots.
+        return Networks.plus(HeaderMapper.encode(this), Slots.FOLLOWER_FIELD, "true");
     }
 }

@@ -7,6 +7,8 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
@@ -27,7 +29,8 @@ final class RawClient implements AutoCloseable {
 
     /** From the first name server that has one. */
     Optional<TopicRoute> route(String topic) {
-        GetRouteInfo request = new GetRouteInfo(topic, true, false, null);
+        // The client would mark a bare query as that of a tool.
+        Request request = Networks.withField(new GetRouteInfo(topic, true, false, null), "sdk", "other");
         return connections.nameServers().stream()
                 .flatMap(server ->
                         AdminClient.attempt(server, address -> connections.read(address, request, RouteCodec::decode))

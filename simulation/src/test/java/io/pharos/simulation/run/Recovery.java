@@ -22,6 +22,9 @@ final class Recovery {
     private static final int SETTLING_SECONDS = 45;
     private static final int REMEDY_ROUNDS = 6;
 
+    /** The masters finish a move after its command, or after an outage. */
+    private static final int MOVE_SECONDS = 80;
+
     /** Longer than the latest timed message waits, on the slowest clock. */
     private static final int DELIVERY_SECONDS = 300;
 
@@ -60,6 +63,7 @@ final class Recovery {
     }
 
     private void checkShares() {
+        Time.sleep(MOVE_SECONDS);
         applications.start(Applications.SAMPLE);
         applications.stop(Applications.SAMPLE);
         BystanderRule.checkShares(

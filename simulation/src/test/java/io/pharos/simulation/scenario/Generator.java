@@ -30,7 +30,8 @@ public final class Generator {
 
     private Generator(long seed) {
         random = new SplittableRandom(seed);
-        isAboutOrder = random.nextBoolean();
+        isAboutOrder = System.getProperty("subject", random.nextBoolean() ? "order" : "catalog")
+                .equals("order");
     }
 
     public static Scenario generate(long seed) {
@@ -70,7 +71,7 @@ public final class Generator {
                     .forEach(consumers::add);
             consumers.forEach(name -> add("start %s", name));
             add("start keyed");
-            startSome(15, "apache-keyed", "go-keyed", "proxy-keyed");
+            startSome(25, "apache-keyed", "go-keyed", "proxy-keyed");
             if (chance(45)) {
                 add("start %s", oneOf(List.of("plain", "apache-plain")));
                 startSome(50, "keyless", "apache-sync", "apache-async", "apache-oneway");
@@ -145,7 +146,7 @@ public final class Generator {
     }
 
     private void mishapInChange() {
-        String command = canRestart() && chance(50) ? restart() : change();
+        String command = canRestart() && chance(50) ? RESTART : change();
         String moment = moment(command);
         boolean isInterrupted = chance(command.endsWith(RESTART) ? 80 : 50);
         add("at %s %s", moment, isInterrupted ? "interrupt" : outage(between(3, 60)));
@@ -275,9 +276,13 @@ public final class Generator {
             reversals.add("fence lift " + group);
             return "fence set " + group + " --yes";
         } else if (kind < 50 && canRestart()) {
-            return restart();
+            return RESTART;
         } else if (kind < 65 && !elected.isEmpty()) {
             return "broker elect " + oneOf(elected) + " --yes";
+        } else if (kind < 72 && reversals.isEmpty()) {
+            return "fence set " + group + " --for " + between(20, 150) + "s --yes";
+        } else if (kind < 82) {
+            return "topic update orders --write-queues " + between(1, 4) + " --yes";
         }
         queues += between(1, 4);
         return "topic update orders --queues " + queues;
@@ -290,11 +295,6 @@ public final class Generator {
 
     private boolean canRestart() {
         return isAboutOrder && nameServers == 3 && reversals.isEmpty();
-    }
-
-    /** A restart moves keys in order only if some topic has had slots. */
-    private String restart() {
-        return (chance(85) ? "topic rebalance orders --yes;" : "") + RESTART;
     }
 
     private String changeOfCatalog() {

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.GroupNotes;
+import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
@@ -94,6 +95,13 @@ public final class Drain {
         }
         options.ignoredGroups().forEach(group -> new GroupAdmin(broker.client()).describe(Scope.ALL, group));
         return DrainPlan.checkForGood(broker);
+    }
+
+    /** Tells the operator what the move of this broker's keys means. Changes nothing. */
+    public void previewKeys() {
+        if (Permissions.canWrite(broker.permission())) {
+            new KeyMoves(broker.client()).preview(broker.topics().keySet(), Set.of());
+        }
     }
 
     /** Throws if the plan has problems and the drain is not forced. */
@@ -230,20 +238,12 @@ public final class Drain {
         int before = blockers.size();
         if (!snapshot.isReadOnly() && snapshot.runtime().supportsDrain()) {
             KeyMoves moves = new KeyMoves(broker.client());
-            attempt(
-                    broker.name(),
-                    () -> {
-                        if (options.force()) {
-                            moves.leaveByForce(broker.name())
-                                    .forEach(topic ->
-                                            warnings.add("the keys of topic " + topic + " have moved without order"));
-                        } else {
-                            moves.leave(broker.name());
-                        }
-                    },
-                    blockers);
+            attempt(broker.name(), () -> moves.leave(broker.name()), blockers);
         }
-        return blockers.size() == before || options.force();
+        if (blockers.size() > before && options.force()) {
+            warnings.add("keys move without order: " + blockers.remove(before).detail());
+        }
+        return blockers.size() == before;
     }
 
     /** Dead letters move last, when no consumer can add any. Those that no broker accepts stay, as they hold up no application. */

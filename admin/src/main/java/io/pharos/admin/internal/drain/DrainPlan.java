@@ -74,9 +74,8 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
                         KeyMoves.readInOrderAt(broker).stream())
                 .distinct()
                 .toList();
-        KeyMoves moves = new KeyMoves(broker.client());
         List<String> uncovered =
-                ordered.isEmpty() || !(isForGood || moves.isInUse()) ? ordered : moves.uncovered(ordered, Set.of());
+                ordered.isEmpty() ? ordered : new KeyMoves(broker.client()).uncovered(ordered, Set.of(), isForGood);
         if (!uncovered.isEmpty()) {
             warnings.add("ordered topics: " + Examples.of(uncovered, MAX_NAMED_TOPICS)
                     + ". Their keys move to other queues, so newer messages can overtake older ones; " + KeyMoves.LIMITS

@@ -2,168 +2,177 @@ package io.pharos.admin.internal.order;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Permissions;
-import io.pharos.admin.internal.cluster.Scope;
-import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.order.TopicSlots.Goal;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.admin.internal.rpc.Poller;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.ReleaseSlots;
+import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.route.TopicConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps by which commands keep the order of keys and their deduplication. They leave other topics alone. Where the masters
- * cannot call each other, keys move without order, and a warning says so. No step fails after its command's change. Not thread-safe.
+ * Keeps the order of keys and their deduplication through a command's change. The masters move the keys. A command only gives a
+ * topic its first slots, names the queues that it is about to close, and waits. It leaves other topics alone, and says before its
+ * change where it cannot keep order. No step fails after the change. Not thread-safe.
  */
 public final class KeyMoves {
     public static final String LIMITS = "docs/operations/order.md says when keys move in order";
 
+    /** A longer move waits for routes. */
+    private static final Duration QUICK_MOVE = Duration.ofSeconds(3);
+
+    private static final Duration SLOW_POLL = Duration.ofMillis(700);
+    private static final int MAX_PREVIEWS = 20;
+
     private final AdminClient client;
     private final TopicSlots.Findings findings = new TopicSlots.Findings();
+
+    /** The groups that had keys and did not respond when their writes were stopped. */
+    private final Set<String> down = new HashSet<>();
 
     public KeyMoves(AdminClient client) {
         this.client = client;
     }
 
-    /** What each master reports of a topic, or for null of all. Nothing from one that knows no slots, or hides them from this caller. */
-    static Map<BrokerClient, List<GetSlots.Status>> read(AdminClient client, @Nullable String topic) {
-        return combine(
-                Survey.of(client, Scope.ALL, broker -> read(broker, topic)).value());
-    }
-
-    /** A master cannot tell a new consumer group from one that reads only at the others. */
-    static Map<BrokerClient, List<GetSlots.Status>> combine(Map<BrokerClient, List<GetSlots.Status>> reports) {
-        Set<Long> started = new HashSet<>();
-        reports.values()
-                .forEach(own ->
-                        own.forEach(status -> started.addAll(status.readers().started())));
-        Map<BrokerClient, List<GetSlots.Status>> all = new LinkedHashMap<>(reports);
-        all.replaceAll((broker, own) ->
-                own.stream().map(status -> status.given(started)).toList());
-        return all;
-    }
-
-    static List<GetSlots.Status> read(BrokerClient broker, @Nullable String topic) {
-        return read(broker, topic, () -> {});
-    }
-
-    private static List<GetSlots.Status> read(BrokerClient broker, @Nullable String topic, Runnable ifDenied) {
-        Command response =
-                broker.call(new GetSlots(topic), ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ResponseCode.NO_PERMISSION);
-        if (response.code() == ResponseCode.NO_PERMISSION) {
-            ifDenied.run();
-        }
-        return response.code() == ResponseCode.SUCCESS
-                ? AdminClient.decode(broker.name(), response.body(), GetSlots::decodeStatus)
-                : List.of();
-    }
-
-    private static boolean needsOrder(GetSlots.Status status) {
-        return status.readInOrder() || status.slots().isFixed();
-    }
-
-    private static boolean isFollowed(GetSlots.Status status) {
-        return needsOrder(status) || status.deduplicates();
-    }
-
-    private List<String> topics(@Nullable String topic, Predicate<GetSlots.Status> selected) {
-        return select(read(client, topic), topic, selected);
-    }
-
-    private static List<String> select(
-            Map<BrokerClient, List<GetSlots.Status>> all, @Nullable String only, Predicate<GetSlots.Status> selected) {
-        return all.values().stream()
-                .flatMap(List::stream)
-                .filter(status -> only == null || only.equals(status.topic()))
-                .filter(selected)
-                .map(GetSlots.Status::topic)
-                .distinct()
-                .sorted()
-                .toList();
-    }
-
-    private Stream<TopicSlots> each(@Nullable String topic, Predicate<GetSlots.Status> selected) {
-        return topics(topic, selected).stream().map(name -> new TopicSlots(client, name, findings));
+    private TopicSlots topic(String name) {
+        return new TopicSlots(client, name, findings);
     }
 
     /** Those of some topics whose keys would move without order, if these broker groups joined or any left. */
     public List<String> uncovered(Collection<String> candidates, Set<String> joining) {
-        List<String> ordered = topics(null, KeyMoves::needsOrder);
+        return uncovered(candidates, joining, true);
+    }
+
+    /** {@code mayRaiseLevel} is false for a change that may be the way back to an earlier release. */
+    public List<String> uncovered(Collection<String> candidates, Set<String> joining, boolean mayRaiseLevel) {
+        SlotSurvey all = SlotSurvey.read(client, null);
+        List<String> ordered = all.topics(null, SlotSurvey::needsOrder);
         return candidates.stream()
                 .distinct()
-                .filter(topic ->
-                        !ordered.contains(topic) || !new TopicSlots(client, topic, findings).canKeepOrder(joining))
+                .filter(name ->
+                        !ordered.contains(name) || !isCovered(topic(name), joining, mayRaiseLevel || all.isInUse()))
                 .toList();
+    }
+
+    private static boolean isCovered(TopicSlots topic, Set<String> joining, boolean mayRaiseLevel) {
+        return (mayRaiseLevel || topic.isLevelFree()) && topic.canKeepOrder(joining);
+    }
+
+    /** Whether a change of a topic's queues keeps the order of its keys. */
+    public boolean covers(String topic) {
+        return !SlotSurvey.read(client, topic)
+                        .topics(topic, SlotSurvey::needsOrder)
+                        .isEmpty()
+                && topic(topic).canKeepOrder(Set.of());
     }
 
     /** The topics that groups read in order at one broker. */
     public static List<String> readInOrderAt(BrokerClient broker) {
-        List<GetSlots.Status> own = read(broker, null);
-        List<String> confirmed =
-                own.isEmpty() ? List.of() : new KeyMoves(broker.client()).topics(null, KeyMoves::needsOrder);
+        List<GetSlots.Status> own = SlotSurvey.read(broker, null);
+        List<String> confirmed = own.isEmpty()
+                ? List.of()
+                : SlotSurvey.read(broker.client(), null).topics(null, SlotSurvey::needsOrder);
         return own.stream()
-                .filter(KeyMoves::needsOrder)
+                .filter(SlotSurvey::needsOrder)
                 .filter(status -> status.readers().expected().isEmpty() || confirmed.contains(status.topic()))
                 .map(GetSlots.Status::topic)
                 .toList();
     }
 
-    /** Whether a change of a topic's queues keeps the order of its keys. */
-    public boolean covers(String topic) {
-        return each(topic, KeyMoves::needsOrder).anyMatch(slots -> slots.canKeepOrder(Set.of()));
+    /** Says what it would mean if a broker group got the keys of some topics, or gave up its own. Changes nothing. */
+    public void preview(Collection<String> topics, Set<String> joining) {
+        SlotSurvey all = SlotSurvey.readIfPossible(client);
+        preview(
+                all,
+                all.topics(null, SlotSurvey::needsOrder).stream()
+                        .filter(topics::contains)
+                        .map(this::topic)
+                        .filter(topic -> topic.canKeepOrder(joining))
+                        .toList());
     }
 
-    /** Moves the keys away from a broker group. Call it before its writes stop. */
-    public void leave(String broker) {
-        announceMovesAt(broker);
-        each(null, KeyMoves::needsOrder).forEach(topic -> orUnordered(topic, () -> leave(topic, broker)));
+    private void preview(SlotSurvey all, List<TopicSlots> topics) {
+        topics.stream()
+                .limit(MAX_PREVIEWS)
+                .map(TopicSlots::name)
+                .forEach(
+                        name -> client.noticeOnce("keys of " + name, () -> MovePreview.of(client, name, all.of(name))));
+        if (topics.size() > MAX_PREVIEWS) {
+            client.noticeOnce(
+                    "keys", () -> List.of("the keys of " + (topics.size() - MAX_PREVIEWS) + " more topics move too"));
+        }
     }
 
-    private void announceMovesAt(String broker) {
-        announceMoves(
-                topics(null, GetSlots.Status::deduplicates),
-                Set.of(),
-                topic -> topic.routedQueues().containsKey(broker));
+    /**
+     * Fixes the keys of the affected topics where they are, so that a change of the route no longer moves them by itself.
+     * Returns those that have slots.
+     */
+    private List<TopicSlots> prepare(
+            SlotSurvey all,
+            @Nullable String only,
+            Predicate<TopicSlots> isAffected,
+            Set<String> joining,
+            boolean mayRaiseLevel) {
+        List<String> ordered = all.topics(only, SlotSurvey::needsOrder);
+        boolean mayUseSlots = mayRaiseLevel || all.isInUse();
+        List<TopicSlots> fixed = new ArrayList<>();
+        for (String name : all.topics(only, status -> SlotSurvey.needsOrder(status) || status.deduplicates())) {
+            TopicSlots topic = topic(name);
+            if (!isAffected.test(topic)) {
+                continue;
+            }
+            if (!ordered.contains(name)) {
+                announce(topic, joining, mayUseSlots);
+            } else if (fixOrWarn(topic, joining, mayUseSlots)) {
+                fixed.add(topic);
+            }
+        }
+        preview(all, fixed);
+        return fixed;
     }
 
     /** Deduplication follows the keys of a topic without slots too. A command goes on without that. */
-    private void announceMoves(List<String> deduplicated, Set<String> joining, Predicate<TopicSlots> isAffected) {
-        for (String name : deduplicated) {
-            try {
-                TopicSlots topic = new TopicSlots(client, name, findings);
-                if (topics(name, KeyMoves::needsOrder).isEmpty() && isAffected.test(topic)) {
-                    topic.announceMove(joining);
-                }
-            } catch (AdminException | TopicSlots.OrderUnavailable failure) {
-                client.warn("deduplication starts anew for the keys of topic " + name + " that move: "
-                        + failure.getMessage());
+    private void announce(TopicSlots topic, Set<String> joining, boolean mayUseSlots) {
+        try {
+            if ((mayUseSlots || topic.isLevelFree()) && findings.isFirstLookAt(topic.name())) {
+                topic.announceMove(joining);
             }
+        } catch (AdminException | TopicSlots.OrderUnavailable failure) {
+            client.warn("deduplication starts anew for the keys of topic " + topic.name() + " that move: "
+                    + failure.getMessage());
         }
     }
 
-    private void orUnordered(TopicSlots topic, Runnable step) {
+    private boolean fixOrWarn(TopicSlots topic, Set<String> joining, boolean mayUseSlots) {
+        String reason = LIMITS;
         try {
-            step.run();
+            if (isCovered(topic, joining, mayUseSlots)) {
+                topic.fix(joining);
+                return true;
+            }
         } catch (TopicSlots.OrderUnavailable failure) {
-            topic.unfix();
-            warnOfDisorder(topic.name(), failure.getMessage());
+            reason = failure.getMessage();
         }
+        topic.unfix();
+        if (findings.isFirstLookAt(topic.name())) {
+            warnOfDisorder(topic.name(), reason);
+        }
+        return false;
     }
 
     private void warnOfDisorder(String topic, @Nullable String reason) {
@@ -171,211 +180,183 @@ public final class KeyMoves {
                 + reason);
     }
 
-    /** Runs a step that follows a command's change. If it fails, the keys stay where they are. */
-    private void afterChange(String name, Consumer<TopicSlots> step) {
-        try {
-            TopicSlots topic = new TopicSlots(client, name, findings);
-            orUnordered(topic, () -> step.accept(topic));
-        } catch (AdminException failure) {
-            client.warn("the change is made, but the keys of topic " + name + " have yet to follow it ("
-                    + failure.getMessage() + "); see 'pharos doctor', and run 'pharos topic rebalance " + name + "'");
+    /** Passes limits on, and returns a topic that has yet to reach a goal. All topics move side by side. */
+    private static Optional<TopicSlots> poll(List<TopicSlots> topics, Limits limits, Goal goal) {
+        List<TopicSlots> pending = new ArrayList<>(topics);
+        pending.removeIf(topic -> topic.advance(limits, goal));
+        return pending.stream().findFirst();
+    }
+
+    private void await(List<TopicSlots> topics, Limits limits, Goal goal) {
+        Poller poller = client.poller();
+        Optional<TopicSlots> pending = poller.until(QUICK_MOVE, () -> poll(topics, limits, goal), Optional::isEmpty);
+        if (pending.isPresent()) {
+            pending = poller.until(
+                    TopicSlots.TIMEOUT,
+                    () -> {
+                        poller.pause(SLOW_POLL);
+                        return poll(topics, limits, goal);
+                    },
+                    Optional::isEmpty);
+        }
+        if (pending.isPresent()) {
+            throw pending.get().unfinished();
         }
     }
 
-    private static void leave(TopicSlots topic, String broker) {
-        if ((topic.routedQueues().containsKey(broker) || topic.slots().isFixed()) && topic.fix(Set.of())) {
-            topic.leave(broker, false);
-        }
+    /** Waits for the keys after a change. The masters move them whatever becomes of the command. */
+    private void follow(List<TopicSlots> topics, Set<String> opened) {
+        afterChange(() -> {
+            topics.forEach(topic -> topic.awaitRoute(opened));
+            await(topics, Limits.of(opened, Limits.UNLIMITED), Goal.MOVED);
+            topics.forEach(topic -> topic.awaited(Limits.NONE)
+                    .ifPresent(groups -> client.warn("the keys of topic " + topic.name()
+                            + " spread over all its queues once " + groups + " can take part")));
+        });
     }
 
-    /** The same for a group whose writes stop in any case. Returns the topics whose keys have moved without order. */
-    public List<String> leaveByForce(String broker) {
-        announceMovesAt(broker);
-        List<String> unordered = new ArrayList<>();
-        for (String name : topics(null, KeyMoves::needsOrder)) {
-            TopicSlots topic = new TopicSlots(client, name, findings);
-            try {
-                leave(topic, broker);
-            } catch (AdminException | TopicSlots.OrderUnavailable notInOrder) {
-                topic.unfix();
-                unordered.add(name);
-            }
-        }
-        return unordered;
+    /** Moves the keys away from a broker group. Call it before its writes stop. */
+    public void leave(String broker) {
+        Set<String> leaving = Set.of(broker);
+        await(
+                prepare(SlotSurvey.read(client, null), null, topic -> topic.needsMoveFrom(leaving), Set.of(), true),
+                Limits.of(leaving, 0),
+                Goal.LEFT);
+    }
+
+    /** One step of {@link #leave} for a restart. Returns a topic of which a producer may still send keys to the group. */
+    public Optional<String> stepToLeave(String broker) {
+        Set<String> leaving = Set.of(broker);
+        Predicate<TopicSlots> isAffected = topic -> topic.needsMoveFrom(leaving) || topic.hasJustLeft(broker);
+        return poll(
+                        prepare(SlotSurvey.read(client, null), null, isAffected, Set.of(), false),
+                        Limits.of(leaving, 0),
+                        Goal.UNUSED)
+                .map(TopicSlots::name);
+    }
+
+    /** One step of the wait for the keys after some groups accept writes again. Returns a topic whose keys are still moving. */
+    public Optional<String> stepToReturn(Set<String> brokers) {
+        return poll(topics(null, Slots::isFixed), Limits.of(brokers, Limits.UNLIMITED), Goal.MOVED)
+                .map(TopicSlots::name);
+    }
+
+    private List<TopicSlots> withSlots(@Nullable String only) {
+        return topics(only, slots -> slots.version() > 0);
+    }
+
+    private List<TopicSlots> topics(@Nullable String only, Predicate<Slots> selected) {
+        return SlotSurvey.read(client, only).topics(only, status -> selected.test(status.slots())).stream()
+                .map(this::topic)
+                .toList();
     }
 
     /**
-     * Runs a change that stops the writes to some broker groups, for one topic or for null for all, and moves their keys away. The
-     * change is made even if that fails, and does not wait for the keys of a group that is down.
+     * Runs a change that stops the writes to some broker groups, for one topic or for null for all, after their keys have left.
+     * The change is made even if that fails, and does not wait for a group that is down.
      */
-    List<Outcome> stopping(Set<String> brokers, @Nullable String only, Supplier<List<Outcome>> change) {
-        Map<BrokerClient, List<GetSlots.Status>> all = readIfPossible();
+    <T> T stopping(Set<String> brokers, @Nullable String only, Supplier<T> change) {
+        SlotSurvey all = SlotSurvey.readIfPossible(client);
         Set<String> running = new TreeSet<>(brokers);
-        running.retainAll(all.keySet().stream().map(BrokerClient::name).toList());
-        announceMoves(deduplicated(all, only), Set.of(), topic -> topic.needsMoveFrom(running));
-        List<String> moved = new ArrayList<>();
-        select(all, only, KeyMoves::needsOrder)
-                .forEach(name -> orWarn(name, topic -> {
-                    if (topic.needsMoveFrom(running) && fixOrWarn(topic, isInUse(all))) {
-                        topic.leave(running);
-                        moved.add(name);
-                    } else if (topic.hasOnlyMissingHeirs(running)) {
-                        warnOfDisorder(
-                                name, "its other broker groups are down; resume the writes before you start them");
-                    }
-                }));
-
-        List<Outcome> outcomes = List.of();
+        running.retainAll(all.brokers());
         try {
-            outcomes = change.get();
-        } finally {
-            if (outcomes.stream().noneMatch(Outcome::ok)) {
-                // A change that has failed may still be applied in part, so the keys stay away.
-                moved.forEach(name -> client.warn("the keys of topic " + name + " have left "
-                        + String.join(", ", running) + "; to return them, run 'pharos topic rebalance " + name + "'"));
-            }
-        }
-        if (outcomes.stream().anyMatch(Outcome::ok)) {
-            if (!moved.isEmpty()) {
+            List<TopicSlots> topics = prepare(all, only, topic -> topic.needsMoveFrom(brokers), Set.of(), false);
+            topics.forEach(topic -> topic.slots().owners().stream()
+                    .filter(owner -> brokers.contains(owner) && !running.contains(owner))
+                    .forEach(owner -> {
+                        down.add(owner);
+                        warnOfDisorder(topic.name(), owner + " does not respond");
+                    }));
+            await(topics, Limits.of(running, 0), Goal.LEFT);
+            if (!topics.isEmpty() && !running.isEmpty()) {
                 client.warn("ordered consumers that have not finished their messages on " + String.join(", ", running)
                         + " wait while it is down; run 'pharos drain' before a long stop");
             }
-            Set<String> down = new TreeSet<>(brokers);
-            down.removeAll(running);
-            outcomes.stream().filter(outcome -> !outcome.ok()).forEach(outcome -> down.remove(outcome.target()));
-            down.forEach(broker -> leaveWithoutOrder(
-                    broker, select(all, only, status -> status.slots().isFixed())));
+        } catch (AdminException failure) {
+            client.warn(
+                    "keys may move without order, so newer messages can overtake older ones: " + failure.getMessage());
         }
-        return outcomes;
+        return change.get();
     }
 
-    /** None before the first use of slots, so that the feature level stays. */
-    private static List<String> deduplicated(Map<BrokerClient, List<GetSlots.Status>> all, @Nullable String only) {
-        return isInUse(all) ? select(all, only, GetSlots.Status::deduplicates) : List.of();
-    }
-
-    private void leaveWithoutOrder(String broker, List<String> topics) {
-        topics.forEach(name -> afterChange(name, topic -> {
-            if (topic.needsMoveFrom(Set.of(broker))) {
-                warnOfDisorder(name, broker + " does not respond");
-                topic.release(broker);
-                topic.leave(broker, true);
-            }
-        }));
-    }
-
-    private boolean fixOrWarn(TopicSlots topic, boolean mayUseSlots) {
-        boolean isFixed = mayUseSlots && topic.fix(Set.of());
-        if (!isFixed) {
-            warnOfDisorder(topic.name(), LIMITS);
+    /** Goes on without a group that a fence has stopped while it is down. */
+    void fenced(String broker, @Nullable String only) {
+        if (down.contains(broker)) {
+            afterChange(() -> abandon(withSlots(only), broker));
         }
-        return isFixed;
     }
 
-    private void orWarn(String name, Consumer<TopicSlots> step) {
+    private void afterChange(Runnable step) {
         try {
-            step.accept(new TopicSlots(client, name, findings));
-        } catch (AdminException | TopicSlots.OrderUnavailable failure) {
-            // A group that accepts no writes ends the slots by itself.
-            warnOfDisorder(name, failure.getMessage());
+            step.run();
+        } catch (AdminException failure) {
+            client.warn("the change is made, but " + failure.getMessage());
         }
     }
 
-    /** Runs the change that undoes one of {@link #stopping}, and then returns the keys. */
+    /** Runs the change that undoes one of {@link #stopping}, and then waits for the keys. */
     <T> T resuming(Set<String> brokers, @Nullable String only, Supplier<T> change) {
-        Map<BrokerClient, List<GetSlots.Status>> all = readIfPossible();
-        announceMoves(deduplicated(all, only), Set.of(), topic -> topic.needsMoveTo(brokers));
-        List<String> fixed = new ArrayList<>();
-        for (String name : select(all, only, KeyMoves::needsOrder)) {
-            orWarn(name, topic -> {
-                if (topic.slots().isFixed() || (topic.needsMoveTo(brokers) && fixOrWarn(topic, isInUse(all)))) {
-                    fixed.add(name);
-                }
-            });
-        }
-        return thenFollow(fixed, brokers, change);
-    }
-
-    /** A fence needs only the name servers. */
-    private Map<BrokerClient, List<GetSlots.Status>> readIfPossible() {
+        List<TopicSlots> topics = List.of();
         try {
-            AtomicBoolean isDenied = new AtomicBoolean();
-            Map<BrokerClient, List<GetSlots.Status>> all = Survey.of(
-                            client, Scope.ALL, broker -> read(broker, null, () -> isDenied.set(true)))
-                    .value();
-            if (isDenied.get()) {
-                client.warn(
-                        "any ordering keys move without order, because the brokers deny this caller the list of topics; use an administrator's credential");
-            }
-            return combine(all);
-        } catch (AdminException noBroker) {
-            return Map.of();
+            topics = prepare(
+                    SlotSurvey.readIfPossible(client), only, topic -> topic.needsMoveTo(brokers), Set.of(), false);
+        } catch (AdminException failure) {
+            client.warn(
+                    "keys may move without order, so newer messages can overtake older ones: " + failure.getMessage());
         }
+        T result = change.get();
+        follow(topics, brokers);
+        return result;
     }
 
-    /** Gives a broker group its slots back, once it accepts writes again. */
-    public void returned(String broker) {
-        announceMovesAt(broker);
-        each(null, status -> status.slots().isFixed())
-                .forEach(topic -> orUnordered(topic, () -> {
-                    topic.awaitRoute(Set.of(broker));
-                    topic.useRoutedQueues();
-                }));
-    }
-
-    /** The topics of which a producer may still send keys to where they were. */
-    public List<String> unsettledTopics() {
-        return topics(null, status -> status.slots().isFixed() && status.phase() != GetSlots.Phase.SETTLED);
-    }
-
-    /** Whether any topic has had slots, so that a move raises no feature level that is not in use already. */
-    public boolean isInUse() {
-        return isInUse(read(client, null));
-    }
-
-    private static boolean isInUse(Map<BrokerClient, List<GetSlots.Status>> all) {
-        return !select(all, null, status -> status.slots().version() > 0).isEmpty();
-    }
-
-    /** A broker group is drained or lost, so no consumer waits for its messages any longer. */
+    /** A broker group is lost, so no consumer waits for its messages any longer. */
     public void retire(String broker) {
-        each(null, status -> status.slots().version() > 0).forEach(topic -> {
-            topic.release(broker);
-            orUnordered(topic, () -> topic.leave(broker, true));
-        });
+        abandon(withSlots(null), broker);
+    }
+
+    private void abandon(List<TopicSlots> topics, String broker) {
+        topics.forEach(topic -> topic.release(broker));
+        await(
+                topics.stream()
+                        .filter(topic -> topic.slots().owners().contains(broker))
+                        .toList(),
+                Limits.withoutOrder(Set.of(broker)),
+                Goal.LEFT);
     }
 
     /** The same after a drain, which has succeeded whatever this step does. */
     public void drained(String broker) {
-        for (String name : topics(null, status -> status.slots().version() > 0)) {
-            afterChange(name, topic -> {
-                topic.release(broker);
-                topic.leave(broker, true);
-            });
-        }
+        afterChange(() -> {
+            List<TopicSlots> topics = withSlots(null);
+            topics.forEach(topic -> topic.release(broker));
+            follow(topics, Set.of());
+        });
     }
 
-    /** Runs a change that lets a broker group accept writes to its topics and to some new ones, and then gives it keys. */
+    /** Runs a change that lets a broker group accept writes to its topics and to some new ones, and then waits for the keys. */
     public <T> T joining(BrokerClient broker, Collection<String> newTopics, Supplier<T> change) {
-        List<String> affected = topics(null, KeyMoves::isFollowed).stream()
-                .filter(topic -> newTopics.contains(topic)
-                        || !broker.topics(Set.of(topic)).isEmpty())
-                .toList();
-        return around(affected, Set.of(broker.name()), Map.of(), change);
+        return around(
+                null,
+                topic -> newTopics.contains(topic.name())
+                        || !broker.topics(Set.of(topic.name())).isEmpty(),
+                Limits.of(Set.of(broker.name()), Limits.UNLIMITED),
+                change);
     }
 
     /** Runs a change that gives a topic these numbers of writable queues on some broker groups, and moves its keys with it. */
     public <T> T resizing(String topic, Map<String, Integer> queues, Supplier<T> change) {
-        return around(
-                queues.isEmpty() ? List.of() : topics(topic, KeyMoves::isFollowed), queues.keySet(), queues, change);
+        return queues.isEmpty()
+                ? change.get()
+                : around(topic, any -> true, new Limits(queues, List.of(), false), change);
+    }
+
+    /** The same for a change that creates a topic on further broker groups. */
+    public <T> T extending(String topic, Set<String> brokers, Supplier<T> change) {
+        return resizing(topic, Limits.of(brokers, Limits.UNLIMITED).queues(), change);
     }
 
     /** One broker group's part of the argument of {@link #resizing}. {@code before} is null if it lacks the topic. */
     public static Map<String, Integer> changedQueues(String broker, @Nullable TopicConfig before, TopicConfig after) {
-        if (before != null && writable(before) == 0 && after.writeQueues() < before.writeQueues()) {
-            // The queues of a read-only topic can have slots too.
-            return Map.of(broker, after.writeQueues());
-        }
         return writable(before) == writable(after) ? Map.of() : Map.of(broker, writable(after));
     }
 
@@ -383,47 +364,13 @@ public final class KeyMoves {
         return topic != null && Permissions.canWrite(topic.permission()) ? topic.writeQueues() : 0;
     }
 
-    /** Runs a change that creates a topic on further broker groups, and then gives them keys. */
-    public <T> T extending(String topic, Set<String> brokers, Supplier<T> change) {
-        return around(brokers.isEmpty() ? List.of() : topics(topic, KeyMoves::isFollowed), brokers, Map.of(), change);
-    }
-
-    private <T> T around(List<String> topics, Set<String> brokers, Map<String, Integer> queues, Supplier<T> change) {
-        List<String> fixed = new ArrayList<>();
-
-        for (String name : topics) {
-            if (topics(name, KeyMoves::needsOrder).isEmpty()) {
-                announceMoves(List.of(name), brokers, topic -> true);
-                continue;
-            }
-            TopicSlots topic = new TopicSlots(client, name, findings);
-            orUnordered(topic, () -> {
-                if (topic.fix(brokers)) {
-                    topic.shrinkTo(queues);
-                    fixed.add(name);
-                }
-            });
-        }
-        return thenFollow(fixed, brokers, change);
-    }
-
-    /** A topic that was read-only everywhere still has slots on the groups that the change leaves so. */
-    private <T> T thenFollow(List<String> fixed, Set<String> brokers, Supplier<T> change) {
-        List<String> closed = fixed.stream()
-                .filter(name ->
-                        new TopicSlots(client, name, findings).routedQueues().isEmpty())
-                .toList();
+    /** A broker refuses the sends to a closed queue at once, so no producer may be using that any longer. */
+    private <T> T around(@Nullable String only, Predicate<TopicSlots> isAffected, Limits after, Supplier<T> change) {
+        Set<String> brokers = after.queues().keySet();
+        List<TopicSlots> topics = prepare(SlotSurvey.read(client, null), only, isAffected, brokers, true);
+        await(topics, after, Goal.UNUSED);
         T result = change.get();
-        fixed.forEach(name -> afterChange(name, topic -> {
-            if (topic.slots().isFixed()) {
-                topic.awaitRoute(brokers);
-                if (closed.contains(name)) {
-                    // This comes first, because the read-only groups end the slots after a minute.
-                    topic.leaveReadOnly();
-                }
-                topic.useRoutedQueues();
-            }
-        }));
+        follow(topics, brokers);
         return result;
     }
 
@@ -432,7 +379,7 @@ public final class KeyMoves {
         if ("FIFO".equals(topic.attributes().get("message.type"))) {
             var unused = AdminClient.attempt(topic.name(), name -> {
                 try {
-                    new TopicSlots(client, name, findings).unifyNew();
+                    topic(name).unifyNew();
                 } catch (TopicSlots.OrderUnavailable refused) {
                     client.warn("gRPC producers place the keys of topic " + name + " by another formula: "
                             + refused.getMessage());
@@ -444,26 +391,34 @@ public final class KeyMoves {
 
     /** Spreads a topic's keys over all its writable queues, by one formula and in order. */
     public Outcome rebalance(String name) {
-        TopicSlots topic = new TopicSlots(client, name, findings);
+        TopicSlots topic = topic(name);
+        if (topic.routedQueues().isEmpty() || !topic.canKeepOrder(Set.of())) {
+            throw AdminException.rejected(
+                    "the keys of topic " + name
+                            + " cannot move in order; it needs a writable queue, Pharos 1.3 on all its brokers, and no entry in ORDER_TOPIC_CONFIG");
+        }
         try {
-            if (topic.routedQueues().isEmpty() || !topic.canKeepOrder(Set.of()) || !topic.fix(Set.of())) {
-                throw AdminException.rejected(
-                        "the keys of topic " + name
-                                + " cannot move in order; it needs a writable queue, Pharos 1.3 on all its brokers, and no entry in ORDER_TOPIC_CONFIG");
-            }
-            topic.rebalance(topic.routedQueues());
+            topic.fix(Set.of());
         } catch (TopicSlots.OrderUnavailable failure) {
             throw AdminException.rejected("the keys of topic " + name + " have not moved: " + failure.getMessage());
         }
+        Limits unified = new Limits(
+                Limits.of(topic.routedQueues().keySet(), Limits.UNLIMITED).queues(), List.of(), true);
+        await(List.of(topic), unified, Goal.MOVED);
+        topic.awaited(unified).ifPresent(groups -> {
+            throw topic.blockedBy(groups);
+        });
         return new Outcome(name, true, "its keys go to " + topic.slots().routeText());
     }
 
     /** Lets the groups of a topic read on without waiting for the earlier messages of moved keys, and moves the keys of missing broker groups. */
     public Outcome giveUpOrder(String name) {
-        each(name, status -> status.slots().version() > 0).forEach(topic -> {
+        for (TopicSlots topic : withSlots(name)) {
             topic.release(ReleaseSlots.ALL);
-            orUnordered(topic, topic::leaveMissing);
-        });
+            if (!topic.missingOwners().isEmpty()) {
+                await(List.of(topic), Limits.withoutOrder(topic.missingOwners()), Goal.LEFT);
+            }
+        }
         return new Outcome(name, true, "no group waits for moved keys");
     }
 }

@@ -24,9 +24,16 @@ public record OrderedStops(AdminClient client) {
         FenceAdmin.checkReason(reason);
         FenceAdmin fences = new FenceAdmin(client);
         Supplier<List<Outcome>> change = () -> fences.set(broker, topic, reason, lifetime);
-        return broker == null
-                ? change.get()
-                : new KeyMoves(client).stopping(Set.of(fences.nameOf(broker)), topic, change);
+        if (broker == null) {
+            return change.get();
+        }
+        String name = fences.nameOf(broker);
+        KeyMoves moves = new KeyMoves(client);
+        List<Outcome> outcomes = moves.stopping(Set.of(name), topic, change);
+        if (outcomes.stream().anyMatch(Outcome::ok)) {
+            moves.fenced(name, topic);
+        }
+        return outcomes;
     }
 
     /** See {@link FenceAdmin#lift}. */

@@ -21,17 +21,20 @@ public record SlotProblem(String subject, String problem, String remedy) {
 
     /** The present waits at one broker, by consumer group. */
     public static List<SlotProblem> waitsAt(BrokerClient broker) {
-        return waits(broker, KeyMoves.read(broker, null), wait -> true);
+        return waits(broker, SlotSurvey.read(broker, null), wait -> true, List.of());
     }
 
     private static List<SlotProblem> waits(
-            BrokerClient broker, List<GetSlots.Status> topics, Predicate<GetSlots.Wait> selected) {
+            BrokerClient broker,
+            List<GetSlots.Status> topics,
+            Predicate<GetSlots.Wait> selected,
+            List<BrokerClient> sources) {
         return topics.stream()
                 .flatMap(topic -> topic.waits().stream()
                         .filter(selected)
                         .map(wait -> new SlotProblem(
                                 wait.group(),
-                                describe(wait, topic.topic(), broker.name()),
+                                describe(wait, topic.topic(), broker.name()) + cause(wait, topic.topic(), sources),
                                 (wait.sourceResponds()
                                                 ? "let it finish those"
                                                 : "start " + wait.source().broker())
@@ -39,12 +42,22 @@ public record SlotProblem(String subject, String problem, String remedy) {
                 .toList();
     }
 
+    private static String cause(GetSlots.Wait wait, String topic, List<BrokerClient> brokers) {
+        return brokers.stream()
+                .filter(broker -> wait.sourceResponds()
+                        && broker.name().equals(wait.source().broker()))
+                .flatMap(broker -> MovePreview.failingMessage(broker, wait.group(), topic).stream())
+                .map(message -> "; " + message)
+                .collect(Collectors.joining());
+    }
+
     private static String describe(GetSlots.Wait wait, String topic, String broker) {
         boolean isLite = wait.queueId() == GetSlots.Wait.LITE_TOPICS;
-        return "has waited %d s in %s of topic %s on %s for the earlier messages of moved %s on %s"
+        String queue = isLite ? "in lite topics" : "in queue " + wait.queueId();
+        return "has waited %d s %s of topic %s on %s for the earlier messages of moved %s on %s"
                 .formatted(
                         wait.seconds(),
-                        isLite ? "lite topics" : "queue " + wait.queueId(),
+                        wait.keys() == null ? queue : "with " + wait.keys() + " of the keys",
                         topic,
                         broker,
                         isLite ? "names" : "keys in queue " + wait.source().queueId(),
@@ -53,11 +66,13 @@ public record SlotProblem(String subject, String problem, String remedy) {
 
     /** The problems of all topics. A broker that does not respond is reported by other checks. */
     public static List<SlotProblem> find(AdminClient client, List<BrokerClient> brokers) {
-        Map<BrokerClient, List<GetSlots.Status>> all = KeyMoves.combine(
-                client.gather(brokers, broker -> KeyMoves.read(broker, null)).value());
+        Map<BrokerClient, List<GetSlots.Status>> all = SlotSurvey.combine(
+                        client.gather(brokers, broker -> SlotSurvey.read(broker, null))
+                                .value())
+                .reports();
         List<SlotProblem> problems = new ArrayList<>();
         all.forEach((broker, topics) -> problems.addAll(
-                waits(broker, topics, wait -> !wait.sourceResponds() || wait.seconds() >= LONG_WAIT_SECONDS)));
+                waits(broker, topics, wait -> !wait.sourceResponds() || wait.seconds() >= LONG_WAIT_SECONDS, brokers)));
         all.values().stream()
                 .flatMap(List::stream)
                 .filter(status -> status.readInOrder() || status.slots().version() > 0)
@@ -80,7 +95,11 @@ public record SlotProblem(String subject, String problem, String remedy) {
             return Optional.of(
                     "gets keys from gRPC producers and from Pharos's client, which put the same key into different queues");
         }
-        Map<String, Integer> routed = slots.isFixed()
+        // Masters that can call each other move the keys by themselves, unless a group is down, which other checks
+        // report.
+        boolean isLed = statuses.stream()
+                .anyMatch(status -> status.offer() != null && status.peers().size() >= statuses.size() - 1);
+        Map<String, Integer> routed = slots.isFixed() && !isLed
                 ? new TopicSlots(client, topic, new TopicSlots.Findings()).routedQueues()
                 : slots.queues();
         return routed.isEmpty() || routed.equals(slots.queues())

@@ -1,27 +1,35 @@
 package io.pharos.admin.internal.order;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.LimitSlots;
+import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.MoveSlots;
+import io.pharos.protocol.internal.order.QueueOffer;
 import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.SlotMove;
-import io.pharos.protocol.internal.order.SlotPlans;
 import io.pharos.protocol.internal.order.Slots;
+import io.pharos.protocol.internal.order.WantedSlots;
 import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,10 +44,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads and moves the slots of one topic. Each move can be repeated after an interruption. Not thread-safe. */
+/** A command's view of the slots of one topic. Each step can be repeated after an interruption. Not thread-safe. */
 final class TopicSlots {
-    /** Covers the lifetime of a producer's route, and a failover. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    /** Covers the steps of two moves, and a failover. */
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -60,10 +68,25 @@ final class TopicSlots {
 
     private TopicRoute route = Route.MISSING.source();
 
+    /** What a command waits for. Keys that cannot move count as arrived. */
+    enum Goal {
+        /** The keys have left the queues beyond the limits. */
+        LEFT,
+        /** No producer uses those queues any longer. */
+        UNUSED,
+        /** The last step has begun, so the keys go where they belong. */
+        MOVED
+    }
+
     /** Shared by the topics of one operation, so that it waits and warns only once. */
     static final class Findings {
         private final Set<Set<String>> disconnected = new HashSet<>();
         private final Set<String> raisedLevels = new HashSet<>();
+        private final Set<String> topics = new HashSet<>();
+
+        boolean isFirstLookAt(String topic) {
+            return topics.add(topic);
+        }
     }
 
     /** Some masters cannot call each other, or one cannot store a topic's first slots. No key has moved. */
@@ -83,13 +106,10 @@ final class TopicSlots {
     }
 
     private void refresh() {
-        Map<BrokerClient, List<GetSlots.Status>> all = KeyMoves.read(client, topic);
-        unable = all.entrySet().stream()
-                .filter(on -> on.getValue().isEmpty())
-                .map(on -> on.getKey().name())
-                .collect(Collectors.toSet());
-        brokers = new TreeMap<>(Comparator.comparing(BrokerClient::name));
-        all.forEach((broker, own) -> own.forEach(status -> brokers.put(broker, status)));
+        SlotSurvey all = SlotSurvey.read(client, topic);
+        brokers = all.of(topic);
+        unable = new HashSet<>(all.brokers());
+        brokers.keySet().forEach(broker -> unable.remove(broker.name()));
         Partial<Map<String, Optional<TopicRoute>>> routes = client.gather(
                 client.nameServers(),
                 address -> client.find(
@@ -146,30 +166,38 @@ final class TopicSlots {
 
     /** Whether keys must move when the writes to some groups stop. */
     boolean needsMoveFrom(Set<String> brokers) {
-        Set<String> others = new HashSet<>(routedQueues().keySet());
-        others.retainAll(running());
-        others.removeAll(brokers);
-        return !others.isEmpty() && hasKeysOn(brokers);
-    }
-
-    private boolean hasKeysOn(Set<String> brokers) {
-        return !Collections.disjoint(brokers, (slots().isFixed() ? slots().queues() : routedQueues()).keySet());
-    }
-
-    /** Whether some groups have keys that only a group which is down could take. */
-    boolean hasOnlyMissingHeirs(Set<String> brokers) {
         Set<String> routed = routedQueues().keySet();
-        return hasKeysOn(brokers)
-                && !needsMoveFrom(brokers)
-                && !Collections.disjoint(brokers, routed)
-                && !brokers.containsAll(routed);
+        return !brokers.containsAll(routed)
+                && !(Collections.disjoint(brokers, routed) && Collections.disjoint(brokers, slots().owners()));
+    }
+
+    /** Whether the latest move has taken the keys from a group. */
+    boolean hasJustLeft(String broker) {
+        return slots().isFixed()
+                && !isAtLeast(GetSlots.Phase.SETTLED)
+                && previous().map(from -> from.owners().contains(broker)).orElse(true);
     }
 
     /** Whether keys may move when the writes to some groups resume. */
     boolean needsMoveTo(Set<String> brokers) {
         Map<String, Integer> routed = routedQueues();
-        return !routed.isEmpty()
-                && running().stream().anyMatch(broker -> brokers.contains(broker) && !routed.containsKey(broker));
+        return slots().isFixed()
+                ? !slots().owners().containsAll(brokers) || routed.isEmpty()
+                : !routed.isEmpty()
+                        && running().stream()
+                                .anyMatch(broker -> brokers.contains(broker) && !routed.containsKey(broker));
+    }
+
+    /** See {@link GetSlots.Status}. */
+    boolean isLevelFree() {
+        return statuses().allMatch(GetSlots.Status::isLevelFree);
+    }
+
+    /** The groups that have slots, and have left the route. */
+    Set<String> missingOwners() {
+        Set<String> missing = slots().owners();
+        route.queues().forEach(queues -> missing.remove(queues.brokerName()));
+        return missing;
     }
 
     /** Whether all brokers that have keys or are to get some know slots, and no operator lists the queues in {@code ORDER_TOPIC_CONFIG}. */
@@ -199,24 +227,23 @@ final class TopicSlots {
                 <= 1;
     }
 
-    /**
-     * Fixes the keys where they are, so that a change of the route no longer moves them. Returns false if that is impossible; the
-     * keys then follow the route.
-     */
-    boolean fix(Set<String> joining) {
-        if (!canKeepOrder(joining)) {
-            unfix();
-            return false;
-        }
+    /** Fixes the keys where they are, and tells the joining groups. Call it only if {@link #canKeepOrder}. */
+    void fix(Set<String> joining) {
+        Set<String> movers = new TreeSet<>(routedQueues().keySet());
+        movers.addAll(slots().owners());
+        movers.retainAll(running());
+        // Slots that could never move would only raise the feature level.
+        requireConnected(movers, joining);
         if (!slots().isFixed()) {
-            // Slots that could never move would only raise the feature level.
-            requireConnected(running(), joining);
             warnOfPresumedOrder();
+            record(Slots.of(routedQueues(), slots().unified()), joining);
+        } else if (!running().containsAll(joining)) {
+            // This move must not cross one that the masters begin.
+            if (!until(TIMEOUT, () -> advance(Limits.NONE, Goal.MOVED) && isAtLeast(GetSlots.Phase.SETTLED))) {
+                throw unfinished();
+            }
+            record(slots(), joining);
         }
-        if (!slots().isFixed() || !running().containsAll(joining)) {
-            move(slots().isFixed() ? slots() : Slots.of(routedQueues(), slots().unified()), joining, List.of());
-        }
-        return true;
     }
 
     /** Nothing else would tell an operator why a topic that no group reads in order gets slots. */
@@ -231,12 +258,7 @@ final class TopicSlots {
         Set<Long> expected =
                 readers.stream().flatMap(own -> own.expected().stream()).collect(Collectors.toSet());
         readers.forEach(own -> own.started().forEach(expected::remove));
-        Set<String> names = new TreeSet<>();
-        client.gather(brokers.keySet(), BrokerClient::groups)
-                .value()
-                .values()
-                .forEach(table -> names.addAll(table.keySet()));
-        names.removeIf(name -> !expected.contains(GetSlots.Readers.hashOf(name)));
+        Set<String> names = MovePreview.namesOf(client, brokers.keySet(), expected);
         client.warn("topic " + topic + " gets slots, because a group with order has yet to start and may read it"
                 + (names.isEmpty() ? "" : ": " + String.join(", ", names)) + "; see docs/operations/order.md");
     }
@@ -245,14 +267,14 @@ final class TopicSlots {
     void announceMove(Set<String> joining) {
         if (canKeepOrder(joining) && holders(joining).count() > 1) {
             requireConnected(running(), joining);
-            move(Slots.of(Map.of(), slots().unified()), joining, List.of());
+            record(Slots.of(Map.of(), slots().unified()), joining);
         }
     }
 
     /** Lets the keys follow the route, without order. It needs no exchange between the masters. */
     void unfix() {
         if (slots().isFixed()) {
-            move(Slots.of(Map.of(), slots().unified()), Set.of(), List.of());
+            record(Slots.of(Map.of(), slots().unified()), Set.of());
         }
     }
 
@@ -260,60 +282,13 @@ final class TopicSlots {
     void unifyNew() {
         var unused = until(ROUTE_TIMEOUT, () -> !route.queues().isEmpty());
         if (slots().version() == 0 && unable.isEmpty() && canKeepOrder(Set.of())) {
-            move(Slots.of(Map.of(), true), Set.of(), List.of());
+            record(Slots.of(Map.of(), true), Set.of());
         }
-    }
-
-    /** Moves a group's slots to the other writable ones. */
-    void leave(String broker, boolean isLost) {
-        leave(Set.of(broker), isLost);
-    }
-
-    /** The same for several running groups, of which none gets the slots of another. */
-    void leave(Set<String> leaving) {
-        leave(leaving, false);
-    }
-
-    /** Moves the slots of the running groups that accept no writes, if another one does. */
-    void leaveReadOnly() {
-        Set<String> readOnly = new TreeSet<>(running());
-        readOnly.removeAll(routedQueues().keySet());
-        if (needsMoveFrom(readOnly)) {
-            leave(readOnly);
-        }
-    }
-
-    private void leave(Set<String> leaving, boolean isLost) {
-        if (Collections.disjoint(slots().queues().keySet(), leaving)) {
-            return;
-        }
-        Map<String, Integer> heirs = usableQueues();
-        heirs.keySet().retainAll(running());
-        heirs.keySet().removeAll(leaving);
-        if (heirs.isEmpty()) {
-            unfix();
-            return;
-        }
-        Map<String, Integer> queues = new HashMap<>(heirs);
-        queues.putAll(slots().queues());
-        Slots target = new Slots(0, slots().unified(), slots().runs(), queues);
-        for (String broker : new TreeSet<>(leaving)) {
-            target = SlotPlans.leave(target, broker, heirs.keySet());
-        }
-        move(target, Set.of(), isLost ? List.copyOf(leaving) : List.of());
-    }
-
-    /** Moves the slots of the groups that have left the route, without order. */
-    void leaveMissing() {
-        slots().queues().keySet().stream()
-                .filter(owner -> route.queues().stream()
-                        .noneMatch(queues -> queues.brokerName().equals(owner)))
-                .toList()
-                .forEach(owner -> leave(owner, true));
     }
 
     /** Waits briefly until the route has the writable queues of some groups. */
     void awaitRoute(Set<String> changed) {
+        refresh();
         Map<String, Integer> expected = new HashMap<>();
         holders(changed)
                 .filter(broker -> changed.contains(broker.name()))
@@ -324,44 +299,95 @@ final class TopicSlots {
         var unused = until(ROUTE_TIMEOUT, () -> routedQueues().entrySet().containsAll(expected.entrySet()));
     }
 
-    /** Gives slots to the groups and queues of the route that have none. */
-    void useRoutedQueues() {
-        Map<String, Integer> wanted = new TreeMap<>(slots().queues());
-        wanted.putAll(routedQueues());
-        if (!wanted.entrySet().containsAll(slots().queues().entrySet())
-                && running().containsAll(wanted.keySet())) {
-            rebalance(wanted);
-        }
-        wanted.forEach((broker, queues) -> {
-            if (!slots().queues().containsKey(broker) && running().contains(broker)) {
-                move(SlotPlans.join(slots(), broker, queues, running()), Set.of(), List.of());
-            }
-        });
+    private WantedSlots wanted(Limits limits) {
+        Map<String, QueueOffer> offers = new HashMap<>();
+        brokers.forEach((broker, status) -> offers.put(
+                broker.name(),
+                requireNonNullElse(
+                        status.offer(), QueueOffer.unknown(status.producers().contains(GetSlots.Placement.ROUTE)))));
+        offers.keySet().retainAll(running());
+        return new WantedSlots(
+                slots(), route, offers, WantedSlots.needsAbandoned(slots(), route) ? abandoned() : Set.of(), limits);
     }
 
-    /** Takes the slots from the queues that are about to be closed, and waits until no producer uses them. */
-    void shrinkTo(Map<String, Integer> counts) {
-        long before = slots().version();
-        boolean staysWritable = routedQueues().keySet().stream().anyMatch(broker -> counts.getOrDefault(broker, 1) > 0);
-        if (staysWritable) {
-            leave(counts.keySet().stream()
-                    .filter(broker -> counts.getOrDefault(broker, 0) == 0)
-                    .collect(Collectors.toSet()));
-        }
-        Map<String, Integer> kept = new TreeMap<>(slots().queues());
-        kept.replaceAll((broker, count) ->
-                counts.getOrDefault(broker, 0) == 0 ? count : Math.min(count, counts.getOrDefault(broker, 0)));
-        if (!kept.equals(slots().queues())) {
-            rebalance(kept);
-        }
-        if (slots().version() > before) {
-            await(GetSlots.Phase.SETTLED);
-        }
+    private Set<String> abandoned() {
+        Collection<List<FenceAdmin.Fence>> fences = client.gather(
+                        client.nameServers(),
+                        address -> new FenceAdmin(client).fencesOf(address).orElse(List.of()))
+                .value()
+                .values();
+        Roster roster = Roster.read(client);
+        Set<String> abandoned = slots().owners();
+        abandoned.removeIf(owner -> !roster.isRetired(owner)
+                && (fences.isEmpty()
+                        || !fences.stream()
+                                .allMatch(own -> own.stream()
+                                        .anyMatch(fence -> fence.isOn(owner, null) || fence.isOn(owner, topic)))));
+        return abandoned;
     }
 
-    /** Gives each queue one slot. */
-    void rebalance(Map<String, Integer> queues) {
-        SlotPlans.rebalance(slots(), queues, hasRoutedProducers()).forEach(step -> move(step, Set.of(), List.of()));
+    /** Passes limits on to the masters, and returns whether the keys have reached a goal. Throws if they cannot leave. */
+    boolean advance(Limits limits, Goal goal) {
+        List<BrokerClient> leaders = holders(Set.of())
+                .filter(broker -> requireNonNull(brokers.get(broker)).offer() != null)
+                .toList();
+        List<Outcome> failures = client.gather(leaders, broker -> broker.call(LimitSlots.of(topic, limits)))
+                .failures();
+        refresh();
+        if (!slots().isFixed()) {
+            return true;
+        }
+        WantedSlots wanted = wanted(limits);
+        Optional<SlotMove> next = wanted.next(client.clock().wallMillis());
+        if (!leaders.isEmpty() && failures.size() == leaders.size() && next.isPresent()) {
+            throw AdminException.rejected("the keys of topic " + topic + " have not moved: "
+                    + failures.get(0).detail());
+        }
+        if (leaders.isEmpty() && next.isPresent() && isAtLeast(GetSlots.Phase.SETTLED)) {
+            // The masters of Pharos 1.3.0 finish a move, but begin none.
+            begin(next.get(), Set.of());
+            return false;
+        }
+        boolean hasLeft = limits.admit(slots());
+        if (next.isEmpty()
+                && !hasLeft
+                && wanted.queues().keySet().stream().anyMatch(running()::contains)
+                && !wanted.awaited().isEmpty()) {
+            throw blockedBy(String.join(", ", wanted.awaited()));
+        }
+        return isAtLeast(GetSlots.Phase.OPEN)
+                && (next.isEmpty() || (hasLeft && goal != Goal.MOVED))
+                && (goal != Goal.UNUSED
+                        || isAtLeast(GetSlots.Phase.SETTLED)
+                        || previous().filter(limits::admit).isPresent());
+    }
+
+    /** The groups that are down or full, and without which the keys cannot get where they belong. */
+    Optional<String> awaited(Limits limits) {
+        return Optional.of(String.join(", ", wanted(limits).awaited())).filter(names -> !names.isEmpty());
+    }
+
+    AdminException blockedBy(String groups) {
+        return AdminException.rejected("the keys of topic " + topic + " cannot move in order without " + groups
+                + "; start it, or run 'pharos topic rebalance " + topic + " --give-up-order'");
+    }
+
+    AdminException unfinished() {
+        return AdminException.rejected("the keys of topic " + topic
+                + " are still moving; that continues by itself once all its brokers run, see 'pharos doctor'");
+    }
+
+    private Stream<GetSlots.Status> current() {
+        long version = slots().version();
+        return statuses().filter(status -> status.slots().version() == version);
+    }
+
+    private boolean isAtLeast(GetSlots.Phase phase) {
+        return current().allMatch(status -> status.phase().compareTo(phase) >= 0);
+    }
+
+    private Optional<Slots> previous() {
+        return current().flatMap(status -> Stream.ofNullable(status.previous())).findAny();
     }
 
     /** See {@link ReleaseSlots}. */
@@ -378,14 +404,10 @@ final class TopicSlots {
                 .requireConfirmed(holders(Set.of()).toList());
     }
 
-    private boolean hasRoutedProducers() {
-        return statuses().anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE));
-    }
-
-    private void move(Slots target, Set<String> joining, List<String> lost) {
-        requireConfirmed();
-        Slots from = slots();
-        if (from.version() == 0) {
+    /** Records slots that move no key. */
+    private void record(Slots target, Set<String> joining) {
+        if (slots().version() == 0) {
+            requireConfirmed();
             warnOfLevel(joining);
             try {
                 holders(joining).forEach(broker -> broker.call(new ReleaseSlots(topic, ReleaseSlots.ALL)));
@@ -393,14 +415,22 @@ final class TopicSlots {
                 throw new OrderUnavailable(String.valueOf(refused.getMessage()));
             }
         }
-        await(GetSlots.Phase.SETTLED);
-        SlotMove move = new SlotMove(from, target.after(from, client.clock().wallMillis()), hasRoutedProducers(), lost);
-        Set<String> participants = move.participants();
-        lost.forEach(participants::remove);
-        requireConnected(participants, Set.of());
-        holders(joining).forEach(broker -> broker.call(MoveSlots.of(topic, move)));
+        Slots from = slots();
+        boolean waitsForRoutes =
+                statuses().anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE));
+        begin(new SlotMove(from, target.after(from, client.clock().wallMillis()), waitsForRoutes, List.of()), joining);
         refresh();
-        await(GetSlots.Phase.OPEN);
+        if (!until(TIMEOUT, () -> isAtLeast(GetSlots.Phase.OPEN))) {
+            throw unfinished();
+        }
+    }
+
+    /** The leading master comes first, because it refuses a move that crosses one of its own. */
+    private void begin(SlotMove move, Set<String> joining) {
+        requireConfirmed();
+        holders(joining)
+                .sorted(Comparator.comparing(BrokerClient::name, WantedSlots.leadersFirst(move.from())))
+                .forEach(broker -> broker.call(MoveSlots.of(topic, move)));
     }
 
     private void warnOfLevel(Set<String> joining) {
@@ -418,10 +448,6 @@ final class TopicSlots {
 
     /** A move that the brokers could not finish would stop the sends of its keys. No route lists the joining groups yet, so nobody calls them. */
     private void requireConnected(Set<String> participants, Set<String> joining) {
-        if (!running().containsAll(participants)) {
-            throw AdminException.rejected("the keys of topic " + topic + " cannot move in order unless all of "
-                    + participants + " run; start them, or run 'pharos topic rebalance " + topic + " --give-up-order'");
-        }
         Set<String> all = new TreeSet<>(participants);
         all.addAll(joining);
         boolean isConnected = until(
@@ -435,21 +461,6 @@ final class TopicSlots {
             findings.disconnected.add(all);
             throw new OrderUnavailable(
                     "the masters of " + all + " cannot call each other; check their brokerAllow and their credential");
-        }
-    }
-
-    private void await(GetSlots.Phase phase) {
-        poll(
-                TIMEOUT,
-                () -> statuses()
-                        .allMatch(status -> status.slots().version() < slots().version()
-                                || status.phase().compareTo(phase) >= 0),
-                "an unfinished move continues by itself once all its brokers run; see 'pharos doctor', and run the command again");
-    }
-
-    private void poll(Duration timeout, BooleanSupplier condition, String problem) {
-        if (!until(timeout, condition)) {
-            throw AdminException.rejected("the keys of topic " + topic + " have not moved: " + problem);
         }
     }
 

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -187,6 +188,9 @@ public final class RollingRestart {
                 }
             }
             new Masters(client, waiter).spread();
+            waiter.until(() -> new KeyMoves(client)
+                    .stepToReturn(Set.of())
+                    .flatMap(topic -> Refusal.forNow("the keys of topic " + topic + " are returning")));
             save(status.with(State.DONE, "restarted " + status.steps().size() + " servers"));
         } catch (AdminException failure) {
             if (permit != null) {
@@ -282,8 +286,9 @@ public final class RollingRestart {
     private void stopWrites(Server server) throws InterruptedException {
         if (new StopRules(client, ClusterView.read(client)).needsWritesStopped(server)
                 && !runOf(server).equals(Runs.DOWN)) {
-            moveKeys(waiter, moves -> moves.leave(server.group()));
-            moveKeys(waiter, moves -> {});
+            KeyMoves moves = new KeyMoves(client);
+            waiter.until(() -> moves.stepToLeave(server.group())
+                    .flatMap(topic -> Refusal.forNow("producers may still have the old route of topic " + topic)));
             List<FenceAdmin.Fence> fences = fencesOn(server);
             for (String address : nameServers) {
                 if (fences.stream().noneMatch(fence -> fence.nameServer().equals(address))) {
@@ -294,38 +299,19 @@ public final class RollingRestart {
         }
     }
 
-    /** Runs a step once the earlier moves have settled. A restart may be the way back to an earlier release, so it is never the first to use slots. */
-    private void moveKeys(Waiter retries, Consumer<KeyMoves> step) throws InterruptedException {
-        KeyMoves moves = new KeyMoves(client);
-        retries.until(() -> {
-            if (!moves.isInUse()) {
-                return Optional.empty();
-            }
-            List<String> unsettled = moves.unsettledTopics();
-            if (!unsettled.isEmpty()) {
-                return Refusal.forNow("producers may still have the old route of topic " + unsettled.get(0));
-            }
-            step.accept(moves);
-            return Optional.empty();
-        });
-    }
-
+    /** The masters return the keys, so the next group can begin to leave meanwhile. */
     private void resumeWrites(Server server, Waiter retries) throws InterruptedException {
-        AtomicBoolean mayLackSlots = new AtomicBoolean();
         retries.until(() -> {
-            // An interrupted restart may have moved the slots without a fence, or have lifted that already.
-            mayLackSlots.set(new StopRules(client, ClusterView.read(client)).needsWritesStopped(server));
             for (FenceAdmin.Fence fence : fencesOn(server)) {
                 if (fence.reason().equals(FENCE_REASON)) {
-
                     client.call(fence.nameServer(), new LiftFence(null, server.group(), null, null));
                 }
             }
+            if (server.role() != Server.Role.NAMESERVER && server.role() != Server.Role.SLAVE) {
+                var unused = new KeyMoves(client).stepToReturn(Set.of(server.group()));
+            }
             return Optional.empty();
         });
-        if (mayLackSlots.get()) {
-            moveKeys(retries, moves -> moves.returned(server.group()));
-        }
     }
 
     private List<FenceAdmin.Fence> fencesOn(Server server) {

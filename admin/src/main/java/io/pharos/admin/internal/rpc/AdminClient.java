@@ -75,6 +75,8 @@ public final class AdminClient implements AutoCloseable {
     private volatile boolean isInOtherNetwork;
     private volatile Set<String> leftOut = Set.of();
     private volatile Consumer<String> warnings = text -> LOG.warn("{}", text);
+    private volatile @Nullable Consumer<String> notices;
+    private final Set<String> noticed = ConcurrentHashMap.newKeySet();
 
     public AdminClient(AdminConfig config, Clock clock) {
         this(config, clock, null);
@@ -176,6 +178,19 @@ public final class AdminClient implements AutoCloseable {
     /** Sets where warnings go, in place of the log. */
     public void onWarning(Consumer<String> listener) {
         warnings = listener;
+    }
+
+    /** Sets where notices go, for a client that runs one command. Without that, none is prepared. */
+    public void onNotice(Consumer<String> listener) {
+        notices = listener;
+    }
+
+    /** Tells the operator what an operation is about to do, unless it has done so for this subject. */
+    public void noticeOnce(String subject, Supplier<List<String>> lines) {
+        Consumer<String> listener = notices;
+        if (listener != null && noticed.add(subject)) {
+            lines.get().forEach(listener);
+        }
     }
 
     /** Tells the operator of a consequence that does not stop an operation. */

@@ -99,6 +99,7 @@ public abstract class ClientCommand implements Callable<Integer> {
                     ? AdminClient.forTopicsAndGroups(connection(), Clock.system())
                     : new AdminClient(connection(), Clock.system());
             admin.onWarning(text -> output().notice("warning: " + text));
+            admin.onNotice(output()::notice);
         }
         return admin;
     }

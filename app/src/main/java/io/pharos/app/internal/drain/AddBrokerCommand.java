@@ -92,7 +92,9 @@ public final class AddBrokerCommand extends CatchUpCommand {
             output().notice("left out, because the other broker groups disagree on them: "
                     + names(plan.disputedSettings()) + "; choose a value with 'pharos config set'");
         }
-        List<String> unordered = new KeyMoves(admin()).uncovered(plan.orderedTopics(), Set.of(broker));
+        KeyMoves moves = new KeyMoves(admin());
+        moves.preview(plan.preview().topics(), Set.of(broker));
+        List<String> unordered = moves.uncovered(plan.orderedTopics(), Set.of(broker));
         if (!unordered.isEmpty()) {
             output().notice("warning: keys of these ordered topics move to other queues, so newer messages can overtake"
                     + " older ones: " + names(unordered) + "; " + KeyMoves.LIMITS);

@@ -60,6 +60,7 @@ public final class DrainCommand extends DestructiveCommand {
         Drain drain = new Drain(members().broker(broker), options);
         DrainPlan plan = drain.plan();
         plan.warnings().forEach(warning -> output().notice("warning: " + warning));
+        drain.previewKeys();
         if (dryRun) {
             preview(plan, drain.inspect());
             drain.requireAllowed(plan);

@@ -14,6 +14,7 @@ import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.internal.Route;
 import io.pharos.client.message.Message;
@@ -27,7 +28,10 @@ import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.MoveSlots;
+import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
+import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.WipeWritePermission;
@@ -40,6 +44,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -63,6 +68,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.SCALED)
 class KeyMovesTest {
     private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration BRIEF = Duration.ofMillis(300);
 
     @TempDir
     Path directory;
@@ -119,11 +125,25 @@ class KeyMovesTest {
         return load;
     }
 
-    private Slots slots() {
+    private GetSlots.Status status() {
         return brokers.get("broker-b")
                 .read(new GetSlots("orders"), GetSlots::decodeStatus)
-                .get(0)
-                .slots();
+                .get(0);
+    }
+
+    private Slots slots() {
+        return status().slots();
+    }
+
+    private void awaitSlots(String expected) {
+        await().untilAsserted(() -> assertThat(slots().routeText()).isEqualTo(expected));
+    }
+
+    /** The queues to which Apache RocketMQ's producers send. */
+    private Map<String, Integer> offeredQueues() {
+        TopicRoute route = OrderedLoad.routeForApache(brokers.get("broker-b").client(), "orders");
+        assertThat(route.orderTopicConf()).isNull();
+        return new KeyLayout().update(route, 0);
     }
 
     @Test
@@ -138,6 +158,7 @@ class KeyMovesTest {
             }
             load.verify();
             assertThat(slots().routeText()).isEqualTo("broker-b:8;broker-c:8");
+            assertThat(offeredQueues()).isEqualTo(Map.of("broker-b", 8, "broker-c", 8));
         }
     }
 
@@ -214,7 +235,7 @@ class KeyMovesTest {
             cluster.fails("drain broker-a -y --deadline 0s");
             producer.send(Message.of("orders", "second").withOrderingKey("0"));
         }
-        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
+        assertThat(slots().routeText()).isEqualTo("broker-b:1");
     }
 
     private int popAtB(String group) {
@@ -302,17 +323,25 @@ class KeyMovesTest {
     }
 
     @Test
-    void routeKeepsItsSlotsThroughARestartAndLosesThemWithItsTopic() throws Exception {
-        moveOneKey();
+    void routeOffersOneQueueWhileKeysGatherAndNoSlotOutlastsItsTopic() throws Exception {
+        graceSeconds = 3_600;
+        start("-q 2");
+        Messages.send(brokers.get("broker-a"), "orders", "first");
+        brokers.values().forEach(broker -> broker.commit("billing", "orders", 0, 0));
+
+        assertThat(cluster.expect(0, "fence set broker-a -y").err())
+                .contains(
+                        "the keys of topic orders move in order, through one queue for about 7200 s; group billing waits about 360");
         cluster.restartNameServer(1, List.of());
         await().ignoreExceptions().until(() -> route().queues().size() == 2);
-        assertThat(route().orderTopicConf()).isEqualTo(slots().routeText());
+        assertThat(offeredQueues()).isEqualTo(Map.of("broker-b", 1));
+        assertThat(new KeyLayout().update(route(), 0)).as("a tool's route").isEqualTo(Map.of("broker-b", 2));
 
         cluster.ok("topic delete orders -y");
-        cluster.ok("topic create orders");
+        cluster.ok("topic create orders -q 2");
 
         assertThat(slots()).isEqualTo(Slots.NONE);
-        assertThat(route().orderTopicConf()).isNull();
+        assertThat(offeredQueues()).isEqualTo(Map.of("broker-b", 2));
     }
 
     private TopicRoute route() {
@@ -340,10 +369,9 @@ class KeyMovesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void queuesThatMqadminClosesGiveUpTheirSlots(boolean atNameServers) throws Exception {
+    void mastersMoveTheKeysOfQueuesThatMqadminCloses(boolean atNameServers) throws Exception {
         start("-q 2");
         cluster.ok("topic rebalance orders");
-        assertThat(route().orderTopicConf()).isEqualTo("broker-a:2;broker-b:2");
 
         BrokerClient broker = brokers.get("broker-a");
         if (atNameServers) {
@@ -354,7 +382,70 @@ class KeyMovesTest {
             broker.putTopic(broker.topics().get("orders").withPermission(4));
         }
 
-        await().until(() -> !slots().isFixed() && route().orderTopicConf() == null);
+        awaitSlots("broker-b:2");
+    }
+
+    /** A command of Pharos 1.3.0 leaves such slots. */
+    @Test
+    void unevenSlotsOfAnEarlierReleaseEndByThemselves() throws Exception {
+        start("-q 2");
+        cluster.ok("topic rebalance orders");
+        Slots uneven = Slots.parse("0 true broker-b:2;broker-a:1;broker-b:1").after(slots(), 0);
+        MoveSlots move = MoveSlots.of("orders", new SlotMove(slots(), uneven, false, List.of()));
+        brokers.values().forEach(broker -> broker.call(move));
+        await().until(() -> uneven.routeText().equals(route().orderTopicConf()));
+
+        cluster.stopBroker("broker-a");
+        startBroker("broker-a");
+
+        awaitSlots("broker-a:2;broker-b:2");
+        await().until(() -> route().orderTopicConf() == null);
+    }
+
+    @Test
+    void stuckKeyHoldsBackOnlyItself() throws Exception {
+        start("-q 1");
+        try (PharosClient client =
+                PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect()) {
+            var producer = client.producer().sendTimeout(LONG).start();
+            var consumer = client.consumer("billing")
+                    .subscribe("orders")
+                    .startFrom(StartPosition.EARLIEST)
+                    .startPopping();
+            // This key moves from broker-a to broker-b.
+            producer.send(Message.of("orders", "stuck").withOrderingKey("2"));
+            PoppedMessage stuck = null;
+            for (int attempt = 1; attempt <= 3; attempt++) {
+                Duration invisible = attempt < 3 ? Duration.ofSeconds(1) : Duration.ofHours(1);
+                stuck = await().until(() -> consumer.receive(1, invisible, BRIEF), found -> !found.isEmpty())
+                        .get(0);
+            }
+            String id = stuck.message().messageId();
+
+            assertThat(cluster.expect(0, "topic update orders -q 2").err())
+                    .contains("message " + id + " of key 2 on broker-a is in its attempt 3");
+
+            List<String> keys = List.of("0", "1", "2", "3", "4", "6", "8");
+            keys.forEach(key -> producer.send(Message.of("orders", key).withOrderingKey(key)));
+            Set<String> received = new HashSet<>();
+            Runnable receive = () -> consumer.receive(32, LONG, BRIEF).forEach(popped -> {
+                received.add(popped.message().text());
+                consumer.ack(popped);
+            });
+            await().until(() -> {
+                receive.run();
+                return received.size() >= keys.size() - 1;
+            });
+            receive.run();
+            assertThat(received).doesNotContain("2");
+            assertThat(cluster.run("group describe billing").out()).contains("with 1 of the keys");
+
+            consumer.ack(stuck);
+            await().until(() -> {
+                receive.run();
+                return received.contains("2");
+            });
+        }
     }
 
     private void assertSlotsAfter(String command, String expected) {
@@ -368,7 +459,7 @@ class KeyMovesTest {
         // Orderly consumers that are offline leave no trace.
         cluster.ok("group delete billing -y");
         String both = "broker-a:1;broker-b:1";
-        String onlyB = "broker-b:1;broker-b:1";
+        String onlyB = "broker-b:1";
 
         assertSlotsAfter("fence set broker-a -y", onlyB);
         assertSlotsAfter("fence set broker-b -y", onlyB);
@@ -388,21 +479,33 @@ class KeyMovesTest {
     }
 
     @Test
-    void failedStopAndOneWithoutARunningHeirWarn() throws Exception {
+    void keysLeaveAFencedGroupOnceAnotherOneRuns() throws Exception {
         start("-q 1 --attribute message.type=FIFO");
-
-        assertThat(cluster.expect(1, "config set brokerPermission=4 fileReservedTime=never -b broker-a -y")
-                        .err())
-                .contains("have left broker-a");
-        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
-        assertThat(cluster.expect(0, "config set brokerPermission=4 -b broker-a -y")
-                        .err())
-                .doesNotContain("overtake");
-        assertSlotsAfter("config set brokerPermission=6 -b broker-a -y", "broker-a:1;broker-b:1");
-
+        cluster.ok("topic rebalance orders");
         cluster.stopBroker("broker-b");
         await().until(() -> route().queues().size() == 1);
-        assertThat(cluster.expect(0, "fence set broker-a -y").err()).contains("its other broker groups are down");
+
+        assertThat(cluster.expect(0, "fence set broker-a -y").err()).doesNotContain("overtake");
+        startBroker("broker-b");
+
+        awaitSlots("broker-b:1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fenceRaisesTheFeatureLevelOnlyOnAStoreWithoutAnEarlierRelease(boolean isOlder) throws Exception {
+        start("-q 1");
+        brokers.values().forEach(broker -> broker.commit("billing", "orders", 0, 0));
+        if (isOlder) {
+            cluster.stopBroker("broker-b");
+            Files.delete(directory.resolve("broker-b/config/moveProgress.gen-1"));
+            startBroker("broker-b");
+        }
+
+        String warnings = cluster.expect(0, "fence set broker-a -y").err();
+
+        assertThat(warnings.contains("overtake")).as(warnings).isEqualTo(isOlder);
+        assertThat(slots().routeText()).isEqualTo(isOlder ? "" : "broker-b:1");
     }
 
     @Test
@@ -412,10 +515,9 @@ class KeyMovesTest {
         cluster.ok("broker add broker-c");
         cluster.ok("topic rebalance orders");
 
-        assertSlotsAfter(
-                "topic update orders --permission r -b broker-a -b broker-c -y", "broker-b:2;broker-b:2;broker-b:2");
+        assertSlotsAfter("topic update orders --permission r -b broker-a -b broker-c -y", "broker-b:2");
         assertThat(brokers.get("broker-b")
-                        .read(new ExchangeSlots("orders", 0, null), ExchangeSlots.Answer::decode)
+                        .read(new ExchangeSlots("orders", 0, null, null, null), ExchangeSlots.Answer::decode)
                         .move()
                         .participants())
                 .as("one move")
@@ -427,9 +529,10 @@ class KeyMovesTest {
         start("-q 2 --attribute message.type=FIFO");
         new FenceAdmin(cluster.newClient()).set("broker-a", null, "older than the topic", null);
 
-        assertSlotsAfter("fence lift broker-a", "broker-b:1;broker-a:1");
+        assertSlotsAfter("fence lift broker-a", "broker-a:2;broker-b:2");
         cluster.ok("topic update orders --permission r -y");
-        assertSlotsAfter("topic update orders --write-queues 1 -y", "broker-a:1;broker-b:1");
+        cluster.ok("topic update orders --write-queues 1 -y");
+        assertSlotsAfter("topic update orders --permission rw -y", "broker-a:1;broker-b:1");
     }
 
     @Test
@@ -487,7 +590,7 @@ class KeyMovesTest {
 
         assertThat(cluster.expect(0, "fence set broker-a -y" + scope).err()).contains("broker-a does not respond");
 
-        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
+        assertThat(slots().routeText()).isEqualTo("broker-b:1");
         startBroker("broker-a");
         assertThat(Route.of("orders", route()).writable())
                 .extracting(MessageQueue::brokerName)
@@ -499,9 +602,8 @@ class KeyMovesTest {
     void guideKeepsTheKeysOfApacheProducersAtAGroupThatIsDown() throws Exception {
         start("-q 4");
         cluster.ok("topic rebalance orders");
-        assertThat(cluster.ok("explain orders")).contains("order configuration broker-a:4;broker-b:4");
         cluster.stopBroker("broker-a");
-        await().until(() -> route().orderTopicConf() == null);
+        await().until(() -> route().queues().size() == 1);
 
         String script = new ManualPage("cluster/nameserver.md")
                 .blocks("Keys during an outage", "sh")
@@ -582,7 +684,7 @@ class KeyMovesTest {
                 .forEach(broker -> List.of("billing", "late").forEach(group -> broker.commit(group, "orders", 0, 0)));
         brokers.get("broker-a").commit("billing", "orders", 0, 1);
         cluster.ok("fence set broker-a -y");
-        await().until(() -> new KeyMoves(cluster.newClient()).unsettledTopics().isEmpty());
+        await().until(() -> status().phase() == GetSlots.Phase.SETTLED);
         Messages.send(brokers.get("broker-b"), "orders", "second");
         awaitExchangeWithBrokerA();
 
@@ -632,49 +734,19 @@ class KeyMovesTest {
         assertThat(slots()).isEqualTo(Slots.NONE);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"topic rebalance orders --give-up-order -y", "broker remove broker-a"})
-    void groupThatHasMissedARemovalGetsTheSlotsLater(String remedy) throws Exception {
+    @Test
+    void keysFollowTheRemovalThatAGroupHasMissedAndTheReturnOfTheRemovedOne() throws Exception {
         start("-q 1");
         cluster.ok("topic rebalance orders");
         cluster.stopBroker("broker-a");
         cluster.stopBroker("broker-b");
         cluster.ok("broker remove broker-a -y");
+
         startBroker("broker-b");
+        awaitSlots("broker-b:1");
 
-        cluster.ok(remedy);
-
-        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
-    }
-
-    @Test
-    void removedGroupGetsItsSlotsBackWhenItIsAdded() throws Exception {
-        start("-q 1");
-        cluster.ok("topic rebalance orders");
-        cluster.stopBroker("broker-a");
-        cluster.ok("broker remove broker-a -y");
         startBroker("broker-a");
-        assertThat(slots().routeText()).isEqualTo("broker-b:1;broker-b:1");
-
-        cluster.ok("broker add broker-a -y");
-
-        assertThat(slots().routeText()).isEqualTo("broker-a:1;broker-b:1");
-    }
-
-    @Test
-    void forcedDrainLeavesNoSlotsIfTheMastersCannotCallEachOther() throws Exception {
-        start("-q 1");
-        for (String name : List.of("broker-a", "broker-b")) {
-            cluster.stopBroker(name);
-            startBroker(name, "brokerAllow=127.0.0.9");
-            brokers.get(name).commit("billing", "orders", 0, 0);
-        }
-
-        // The allow list also denies the other requests of a drain from this host.
-        assertThat(new KeyMoves(cluster.newClient()).leaveByForce("broker-a")).containsExactly("orders");
-
-        assertThat(slots().isFixed()).isFalse();
-        assertThat(route().orderTopicConf()).isNull();
+        awaitSlots("broker-a:1;broker-b:1");
     }
 
     @Test

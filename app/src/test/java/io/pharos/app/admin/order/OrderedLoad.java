@@ -22,8 +22,10 @@ import io.pharos.client.internal.Route;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.RouteCodec;
+import io.pharos.protocol.route.TopicRoute;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -97,18 +99,21 @@ final class OrderedLoad implements AutoCloseable {
                 } else {
                     if (!route.exists() || System.nanoTime() - routeNanos > TimeUnit.MILLISECONDS.toNanos(700)) {
                         routeNanos = System.nanoTime();
-                        route = Route.of(
-                                topic,
-                                admin.read(
-                                        admin.nameServers().get(0),
-                                        new GetRouteInfo(topic, true, false, null),
-                                        RouteCodec::decode));
+                        route = Route.of(topic, routeForApache(admin, topic));
                     }
                     sendByRoute(route, key, body);
                 }
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
+    }
+
+    /** The client would mark a bare query as that of a tool. */
+    static TopicRoute routeForApache(AdminClient admin, String topic) {
+        return admin.read(
+                admin.nameServers().get(0),
+                Networks.withField(new GetRouteInfo(topic, true, false, null), "sdk", "other"),
+                RouteCodec::decode);
     }
 
     private synchronized void sendByGrpc(String key, String body) {

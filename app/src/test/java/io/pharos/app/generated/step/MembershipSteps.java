@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.generated.client.JavaClient;
+import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.model.Send;
@@ -76,8 +77,11 @@ public final class MembershipSteps {
             Roster.read(world.admin()).set(broker, RosterEntry.State.RETIRED);
             if (returns) {
                 new StartBroker(broker).run(world);
-                // Only a command gives it slots again.
-                new KeyMoves(world.admin()).returned(broker);
+                Patience.until(
+                        "the keys have returned",
+                        () -> new KeyMoves(world.admin())
+                                .stepToReturn(Set.of(broker))
+                                .isEmpty());
                 return;
             }
             world.cluster.discard(broker);

@@ -67,4 +67,9 @@ public interface QueueSource {
     default long orderedEnd(String group, String topic, int queueId, long offset) throws IOException {
         return maxOffset(topic, queueId);
     }
+
+    /** The keys that such a group must hold back although it scans on; null for none. */
+    default @Nullable HeldKeys heldKeys(String group, String topic) {
+        return null;
+    }
 }

@@ -9,6 +9,8 @@ import io.pharos.protocol.auth.SignedRequest;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
@@ -128,7 +130,8 @@ public final class ClusterClient implements AutoCloseable {
             return CompletableFuture.completedFuture(
                     Optional.ofNullable(routes.getIfPresent(topic)).map(Known::route));
         }
-        return callAsBroker(servers.get(next), new GetRouteInfo(topic, true, false, null), ROUTE_TIMEOUT)
+        Request query = Networks.withField(new GetRouteInfo(topic, true, false, null), Slots.FOLLOWER_FIELD, "true");
+        return callAsBroker(servers.get(next), query, ROUTE_TIMEOUT)
                 .handle((response, failure) -> Optional.ofNullable(response))
                 .thenCompose(received -> {
                     Command response = received.orElse(null);

@@ -1,27 +1,33 @@
 package io.pharos.broker.order.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.pharos.base.Clock;
 import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.queue.internal.HeldKeys;
+import io.pharos.protocol.internal.order.ExchangeSlots;
+import io.pharos.protocol.internal.order.ExchangeSlots.StuckKey;
 import io.pharos.protocol.internal.order.GetSlots;
-import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.order.Slots.Place;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a group may read past a cut. It learns that when a reader arrives there, and stores nothing. Thread-safe; never blocks. */
+/** Decides whether a group may read past a cut, by the latest {@link Verdict}, and knows who waits. Thread-safe; never blocks. */
 public final class Barriers {
     /** A wait ends if no reader has asked for this long. */
     private static final Duration WAIT_MEMORY = Duration.ofSeconds(30);
+
+    private static final Duration NEW_WAIT = Duration.ofSeconds(2);
 
     /** A tool resets one queue after the other, so an old queue may seem finished for this long. */
     static final Duration RESET_TIME = Duration.ofSeconds(5);
@@ -30,22 +36,26 @@ public final class Barriers {
     private final String ownName;
     private final Clock clock;
 
-    /** The barriers that a group may pass, until it has. */
-    private final Set<Barrier> open = ConcurrentHashMap.newKeySet();
+    /** Only of the groups that have yet to pass a barrier, or that have stuck keys. */
+    private final Map<Reader, Verdict> verdicts = new ConcurrentHashMap<>();
 
     private final Map<Barrier, Waiting> waiting = new ConcurrentHashMap<>();
 
-    /** When each recent reset of offsets arrived, in monotonic nanoseconds. */
+    // In monotonic nanoseconds.
     private final Map<Reader, Long> resets = new ConcurrentHashMap<>();
+    private final Map<Reader, Long> holdingSince = new ConcurrentHashMap<>();
 
     private record Reader(String topic, String group) {}
 
-    private record Barrier(GroupQueue queue, long version, long offset) {}
+    private record Barrier(GroupQueue queue, long version, long offset) {
+        Reader reader() {
+            return new Reader(queue.topic(), queue.group());
+        }
+    }
 
     private final class Waiting {
         final long sinceNanos = clock.monotonicNanos();
         volatile long askedNanos = sinceNanos;
-        volatile GetSlots.@Nullable Wait report;
     }
 
     /**
@@ -68,32 +78,37 @@ public final class Barriers {
 
     /** The offset of the first closed barrier in a range, or else the end of the range. */
     long limit(GroupQueue queue, long from, long to) {
-
         for (Cut cut : table.of(queue.topic())) {
             long offset = Math.max(from, cut.endOf(queue.queueId()));
-            if (offset < to && cut.isAheadOf(queue.queueId(), from) && !isOpen(queue, cut)) {
+            if (offset < to && cut.isAheadOf(queue.queueId(), from) && !isOpen(queue, cut, true)) {
                 return offset;
             }
         }
         return to;
     }
 
-    private boolean isOpen(GroupQueue queue, Cut cut) {
-        Barrier barrier = new Barrier(queue, cut.version(), cut.endOf(queue.queueId()));
-        if (open.contains(barrier)) {
+    /** A closed barrier is watched from now on. If a reader waits for it, here or at a peer, it is checked often. */
+    private boolean isOpen(GroupQueue queue, Cut cut, boolean isAwaited) {
+        Verdict verdict = verdicts.computeIfAbsent(
+                new Reader(queue.topic(), queue.group()),
+                reader -> new Verdict(table, KnownProgress.none(reader.topic, reader.group), Set.of()));
+        if (verdict.opens(new Place(ownName, queue.queueId()), cut.version())) {
             return true;
         }
-        waiting.computeIfAbsent(barrier, first -> new Waiting()).askedNanos = clock.monotonicNanos();
+        if (isAwaited) {
+            Barrier barrier = new Barrier(queue, cut.version(), cut.endOf(queue.queueId()));
+            waiting.computeIfAbsent(barrier, first -> new Waiting()).askedNanos = clock.monotonicNanos();
+        }
         return false;
     }
 
     /** See {@link ExchangeSlots.Progress}. A key can move on without a message, so a queue has not finished a move while it waits for an earlier one. */
-    long stageOf(GroupQueue queue, Position position) {
+    long stageOf(GroupQueue queue, Position position, boolean isAwaited) {
         long stage = 0;
         int id = queue.queueId();
         Cut previous = Cut.NONE;
         for (Cut cut : table.of(queue.topic())) {
-            if (previous.isAheadOf(id, position.offset) && !isOpen(queue, previous)) {
+            if (previous.isAheadOf(id, position.offset) && !isOpen(queue, previous, isAwaited)) {
                 return stage;
             }
             if (cut.phase() == GetSlots.Phase.CUT || !position.hasFinished(cut.endOf(id))) {
@@ -114,109 +129,148 @@ public final class Barriers {
 
     /** The groups that wait, by topic. */
     Map<String, Set<String>> waitingGroups() {
-        long oldest = clock.monotonicNanos() - WAIT_MEMORY.toNanos();
-        waiting.values().removeIf(wait -> wait.askedNanos - oldest < 0);
+        long now = clock.monotonicNanos();
+        resets.values().removeIf(nanos -> now - nanos >= RESET_TIME.toNanos());
+        waiting.entrySet()
+                .removeIf(wait -> now - wait.getValue().askedNanos > WAIT_MEMORY.toNanos() || isStale(wait.getKey()));
         return waiting.keySet().stream()
                 .map(Barrier::queue)
                 .collect(Collectors.groupingBy(
                         GroupQueue::topic, Collectors.mapping(GroupQueue::group, Collectors.toSet())));
     }
 
-    /** Opens a group's barriers as far as its stages allow. They are by broker group, and lack those that are unknown. */
-    void update(String topic, String group, Map<String, List<Long>> stages, Set<String> responding) {
-        if (isResetting(topic, group)) {
-            return;
-        }
-        waiting.forEach((barrier, wait) -> {
-            if (barrier.queue.topic().equals(topic) && barrier.queue.group().equals(group)) {
-                Place source = unfinishedSource(barrier, stages);
-                if (source == null) {
-                    open.add(barrier);
-                    waiting.remove(barrier);
-                } else {
-                    wait.report = new GetSlots.Wait(
-                            group,
-                            barrier.queue.queueId(),
-                            source,
-                            responding.contains(source.broker()),
-                            TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - wait.sinceNanos));
-                }
+    /** Most waits end within a moment, so those that have just begun are checked at each tick. */
+    Set<String> topicsWithNewWaits() {
+        return waiting.entrySet().stream()
+                .filter(wait -> clock.monotonicNanos() - wait.getValue().sinceNanos < NEW_WAIT.toNanos())
+                .map(wait -> wait.getKey().queue.topic())
+                .collect(Collectors.toSet());
+    }
+
+    /** The barrier of a cut moves when the cut opens, and ends when its order is given up. */
+    private boolean isStale(Barrier barrier) {
+        int id = barrier.queue.queueId();
+        return table.of(barrier.queue.topic()).stream()
+                .noneMatch(
+                        cut -> cut.version() == barrier.version && cut.endOf(id) == barrier.offset && cut.isTarget(id));
+    }
+
+    /**
+     * Learns from the reports of the broker groups that respond, this one included. Returns whether that releases held keys.
+     *
+     * @param named the stuck keys that those know of
+     */
+    boolean update(String topic, String group, List<KnownProgress.Report> fresh, Stream<StuckKey> named) {
+        Reader reader = new Reader(topic, group);
+        Verdict before = requireNonNullElse(
+                verdicts.get(reader), new Verdict(table, KnownProgress.none(topic, group), Set.of()));
+        Verdict next = new Verdict(
+                table,
+                before.progress().with(fresh, named, key -> isReleased(topic, key)),
+                fresh.stream().map(KnownProgress.Report::broker).collect(Collectors.toSet()));
+        synchronized (resets) {
+            if (resets.containsKey(reader)) {
+                return false;
             }
-        });
-    }
-
-    /** Closes a group's barriers in one queue, or for a negative id in all, because its offsets are reset. */
-    void reset(String topic, String group, int queueId) {
-        resets.put(new Reader(topic, group), clock.monotonicNanos());
-        open.removeIf(barrier -> barrier.queue.topic().equals(topic)
-                && barrier.queue.group().equals(group)
-                && (queueId < 0 || barrier.queue.queueId() == queueId));
-    }
-
-    /** Whether a reset may have yet to reach the group's other queues. */
-    boolean isResetting(String topic, String group) {
-        Long nanos = resets.get(new Reader(topic, group));
-        return nanos != null && clock.monotonicNanos() - nanos < RESET_TIME.toNanos();
-    }
-
-    private @Nullable Place unfinishedSource(Barrier barrier, Map<String, List<Long>> stages) {
-        List<Cut> cuts = table.of(barrier.queue.topic());
-        Set<Place> targets = new HashSet<>(Set.of(new Place(ownName, barrier.queue.queueId())));
-        // A released source no longer answers for the queues from which it had its keys, so the search continues there.
-        for (int index = cuts.size() - 1; index >= 0 && !targets.isEmpty(); index--) {
-            Cut cut = cuts.get(index);
-            for (Place target : cut.version() > barrier.version ? Set.<Place>of() : Set.copyOf(targets)) {
-                if (cut.version() == barrier.version) {
-                    targets.remove(target);
-                }
-                Set<Place> late = cut.move().waitsForRoutes() ? cut.move().sourcesByRemainder(target) : Set.of();
-                for (Place source : cut.move().sourcesOf(target)) {
-                    boolean isReleased = cut.isReleased(source.broker());
-                    if ((!isReleased || hasReturned(barrier.queue.topic(), source, cut, stages))
-                            && stageAt(source, stages) < lateStage(cut.move().to()) - (late.contains(source) ? 0 : 1)) {
-                        return source;
-                    }
-                    if (isReleased) {
-                        targets.add(source);
-                    }
-                }
-            }
+            verdicts.put(reader, next);
         }
-        return null;
-    }
-
-    /** Whether a drained group has slots again, so that a reset or a new group waits for it. At stage 0 it has no record of any move. */
-    private boolean hasReturned(String topic, Place source, Cut cut, Map<String, List<Long>> stages) {
-        return !cut.isReleased(ReleaseSlots.ALL)
-                && !cut.move().lost().contains(source.broker())
-                && stageAt(source, stages) != 0
-                && table.latest(topic).move().to().queues().containsKey(source.broker());
-    }
-
-    private static long stageAt(Place queue, Map<String, List<Long>> stages) {
-        List<Long> own = stages.get(queue.broker());
-        if (own == null) {
-            return -1;
-        }
-        return queue.queueId() < own.size() ? own.get(queue.queueId()) : Long.MAX_VALUE;
-    }
-
-    /** Forgets the open barriers that their groups have passed, so that a reset finds them closed. */
-    void forgetPassed(ToLongFunction<GroupQueue> offsets) {
-        resets.values().removeIf(nanos -> clock.monotonicNanos() - nanos >= RESET_TIME.toNanos());
-        open.removeIf(barrier -> offsets.applyAsLong(barrier.queue) > barrier.offset);
-        // The barrier of a cut moves when the cut opens.
         waiting.keySet()
-                .removeIf(barrier -> table.of(barrier.queue.topic()).stream()
-                        .anyMatch(cut -> cut.version() == barrier.version
-                                && cut.endOf(barrier.queue.queueId()) != barrier.offset));
+                .removeIf(barrier -> barrier.reader().equals(reader)
+                        && next.opens(new Place(ownName, barrier.queue.queueId()), barrier.version));
+        holdingSince.compute(
+                reader,
+                (same, since) -> next.heldFrom().isEmpty() ? null : requireNonNullElse(since, clock.monotonicNanos()));
+        return !next.heldFrom().entrySet().containsAll(before.heldFrom().entrySet());
+    }
+
+    private boolean isReleased(String topic, StuckKey key) {
+        Cut latest = table.latest(topic);
+        return latest.version() > key.version() && latest.isReleased(key.broker());
+    }
+
+    /** Closes a group's barriers, because its offsets are reset. */
+    void reset(String topic, String group) {
+        Reader reader = new Reader(topic, group);
+        synchronized (resets) {
+            resets.put(reader, clock.monotonicNanos());
+            verdicts.computeIfPresent(
+                    reader,
+                    (same, verdict) -> new Verdict(table, verdict.progress().afterReset(), Set.of()));
+        }
+    }
+
+    /** The groups of a topic whose progress is known or wanted. */
+    Stream<String> groupsIn(String topic) {
+        return verdicts.keySet().stream()
+                .filter(reader -> reader.topic.equals(topic))
+                .map(Reader::group);
+    }
+
+    /** Forgets the groups that have passed their barriers, so that a reader that goes back finds those closed. */
+    void forgetAllBut(String topic, Set<String> groups) {
+        verdicts.keySet().removeIf(reader -> reader.topic.equals(topic) && !groups.contains(reader.group));
+        holdingSince.keySet().retainAll(verdicts.keySet());
+    }
+
+    /** Null if a group holds back no key. */
+    @Nullable
+    HeldKeys heldKeys(String topic, String group) {
+        Verdict verdict = verdicts.isEmpty() ? null : verdicts.get(new Reader(topic, group));
+        return verdict == null || verdict.heldFrom().isEmpty() ? null : verdict;
+    }
+
+    List<StuckKey> stuckKeys(String topic, String group) {
+        Verdict verdict = verdicts.get(new Reader(topic, group));
+        return verdict == null ? List.of() : verdict.progress().stuck();
+    }
+
+    Set<String> topicsWithHeldKeys() {
+        return holdingSince.keySet().stream().map(Reader::topic).collect(Collectors.toSet());
+    }
+
+    /** What to store. */
+    List<KnownProgress> known() {
+        verdicts.keySet().removeIf(reader -> table.of(reader.topic).isEmpty());
+        return verdicts.values().stream()
+                .map(Verdict::progress)
+                .sorted(Comparator.comparing(KnownProgress::topic).thenComparing(KnownProgress::group))
+                .toList();
+    }
+
+    void restore(List<KnownProgress> stored) {
+        stored.forEach(progress ->
+                verdicts.put(new Reader(progress.topic(), progress.group()), new Verdict(table, progress, Set.of())));
     }
 
     List<GetSlots.Wait> waitsIn(String topic) {
-        return waiting.entrySet().stream()
-                .filter(wait -> wait.getKey().queue.topic().equals(topic))
-                .flatMap(wait -> Stream.ofNullable(wait.getValue().report))
-                .toList();
+        List<GetSlots.Wait> waits = new ArrayList<>();
+        waiting.forEach((barrier, wait) -> {
+            Verdict verdict = barrier.queue.topic().equals(topic) ? verdicts.get(barrier.reader()) : null;
+            int id = barrier.queue.queueId();
+            if (verdict != null && verdict.responds(ownName)) {
+                verdict.unfinishedSource(new Place(ownName, id), barrier.version)
+                        .ifPresent(source -> waits.add(describe(verdict, id, source, wait.sinceNanos, null)));
+            }
+        });
+        holdingSince.forEach((reader, since) -> {
+            Verdict verdict = reader.topic.equals(topic) ? verdicts.get(reader) : null;
+            if (verdict != null && verdict.responds(ownName)) {
+                verdict.heldKeys()
+                        .collect(Collectors.groupingBy(key -> new Place(key.broker(), key.queueId())))
+                        .forEach((source, keys) -> waits.add(describe(verdict, 0, source, since, keys.size())));
+            }
+        });
+        return waits;
+    }
+
+    private GetSlots.Wait describe(Verdict verdict, int queueId, Place source, long since, @Nullable Integer keys) {
+        return new GetSlots.Wait(
+                verdict.progress().group(),
+                queueId,
+                source,
+                verdict.responds(source.broker()),
+                TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - since),
+                keys);
     }
 
     /** The number of queues in which each group waits. */

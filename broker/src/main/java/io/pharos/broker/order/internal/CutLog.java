@@ -9,6 +9,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.store.StoreRefused;
@@ -46,7 +47,7 @@ public final class CutLog {
         return storage.role().isMaster();
     }
 
-    /** Begins an operator's move. Of two moves from the same slots, the second is refused. */
+    /** Begins a move. Of two moves from the same slots, the second is refused. */
     public synchronized void begin(String topic, SlotMove move) {
         Slots own = table.latest(topic).move().to();
         if (own.version() > move.from().version() && !own.equals(move.to())) {
@@ -60,7 +61,6 @@ public final class CutLog {
 
     /** Records the cut of a move, unless it has a later one. */
     synchronized void adopt(String topic, SlotMove move) {
-
         if (move.to().version() > table.latest(topic).version()) {
             await(commit(CutTable.put(topic, Cut.of(move, ownName, endsOf(topic)))));
             LOG.info(

@@ -7,9 +7,9 @@ import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.protocol.internal.mapping.JsonMapper;
+import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.Slots;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,16 +56,15 @@ public final class CutTable implements EncodedComponent {
         return cuts.isEmpty() ? Cut.NONE : cuts.get(cuts.size() - 1);
     }
 
-    /** The broker groups that have no slots any longer, and for whose messages a reader may have to wait. */
-    Set<String> formerOwners(String topic) {
-        Set<String> former = new HashSet<>();
+    /** The version of the last move that had brought keys to a queue before an offset; 0 for none. It grows along a key's way. */
+    long versionAt(String topic, int queueId, long offset) {
+        long version = 0;
         for (Cut cut : of(topic)) {
-            cut.move().from().owners().stream()
-                    .filter(owner -> !cut.isReleased(owner))
-                    .forEach(former::add);
+            if (cut.phase() != GetSlots.Phase.CUT && offset >= cut.endOf(queueId) && cut.isTarget(queueId)) {
+                version = cut.version();
+            }
         }
-        former.removeAll(latest(topic).move().to().owners());
-        return former;
+        return version;
     }
 
     Set<String> topics() {

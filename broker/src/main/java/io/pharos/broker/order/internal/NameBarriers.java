@@ -149,7 +149,8 @@ public final class NameBarriers implements NameOrder {
                         GetSlots.Wait.LITE_TOPICS,
                         source,
                         backlogs.containsKey(source.broker()),
-                        TimeUnit.NANOSECONDS.toSeconds(state.checkedNanos - state.sinceNanos));
+                        TimeUnit.NANOSECONDS.toSeconds(state.checkedNanos - state.sinceNanos),
+                        null);
     }
 
     private Stream<String> formerOwners(Barrier barrier) {

@@ -8,6 +8,7 @@ import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.queue.internal.HeldKeys;
 import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.QueueSource;
 import io.pharos.broker.queue.internal.ReadResult;
@@ -76,6 +77,20 @@ public final class OrderedQueues extends WaitingQueues {
         return locks.isAnyHeld(group);
     }
 
+    /** Whether a read of a group stops at barriers, whatever its request. The offsets of a broadcast are not the group's. */
+    private boolean waitsAtBarriers(String name) {
+        GroupConfig config = groups.find(name);
+        ConsumerGroup group = clients.group(name);
+        boolean broadcasts = PopMode.of(config).broadcast()
+                || (group != null
+                        && group.members().stream()
+                                .anyMatch(member -> member.membership().isBroadcasting()));
+        return (config != null && !broadcasts && asksForOrder(config))
+                || locksQueues(name)
+                || lostLocks.mayBeTrusted(name)
+                || mayLockAtMaster(name);
+    }
+
     /** A slave does not know the master's locks. A group without any waits only until it has finished the old queue. */
     private boolean mayLockAtMaster(String name) {
         ConsumerGroup group = role.isMaster() ? null : clients.group(name);
@@ -89,7 +104,7 @@ public final class OrderedQueues extends WaitingQueues {
         return clients;
     }
 
-    private boolean hasOrderPerKey(String group) {
+    boolean hasOrderPerKey(String group) {
         return PopMode.of(groups.find(group)).maxInflight() == 1;
     }
 
@@ -103,6 +118,11 @@ public final class OrderedQueues extends WaitingQueues {
             noteWait(group, topic, queueId, limit, end);
         }
         return limit;
+    }
+
+    @Override
+    public @Nullable HeldKeys heldKeys(String group, String topic) {
+        return barriers.heldKeys(topic, group);
     }
 
     @Override
@@ -133,9 +153,9 @@ public final class OrderedQueues extends WaitingQueues {
             poppedInOrder.add(read.topic());
         }
         if (group == null
-                || table.of(read.topic()).isEmpty()
                 || read.offset() < result.min()
-                || !(read.ordered() || locksQueues(group) || lostLocks.mayBeTrusted(group) || mayLockAtMaster(group))) {
+                || !hasBarrierAhead(read)
+                || !(read.ordered() || waitsAtBarriers(group))) {
             return null;
         }
         long limit = barriers.limit(new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());
@@ -144,6 +164,15 @@ public final class OrderedQueues extends WaitingQueues {
         }
         result.release();
         return new Before(read, group, limit);
+    }
+
+    private boolean hasBarrierAhead(QueueRead read) {
+        for (Cut cut : table.of(read.topic())) {
+            if (cut.isAheadOf(read.queueId(), read.offset())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The part of a read before an offset. */

@@ -3,7 +3,6 @@ package io.pharos.broker.order.internal;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.GroupLag;
-import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.broker.GroupConfig;
@@ -11,13 +10,11 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
-import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which topics are read in order, and how far their groups are. Thread-safe; may read from disk. */
+/** Which topics are read in order, and where their groups are. Thread-safe; may read from disk. */
 public record OrderedReaders(
         OrderedQueues queues, Topics topics, Groups groups, Offsets offsets, GroupLag lag, Statistics statistics) {
     /**
@@ -153,53 +150,40 @@ public record OrderedReaders(
         return topic != null && Deduplication.windowOf(topic) > 0;
     }
 
-    /** This broker's response to an exchange. */
-    ExchangeSlots.Answer answer(String topic, Collection<String> names) {
-        Cut latest = queues.table().latest(topic);
-        return new ExchangeSlots.Answer(
-                latest.move(),
-                latest.phase(),
-                names.stream()
-                        .filter(group -> Groups.faultOf(group) == null)
-                        .map(group -> new ExchangeSlots.Progress(group, stagesOf(group, topic)))
-                        .toList());
-    }
-
-    /** A base group and its lanes are one reader. */
-    private List<Long> stagesOf(String group, String topic) {
+    /** A base group and its lanes, which are one reader. */
+    List<String> lanesOf(String group, String topic) {
         LaneSettings lane = LaneSettings.of(groups.find(group));
         String base = lane == null ? group : lane.base();
         Stream<String> lanes = offsets.groupsOf(topic).stream()
                 .filter(other -> Stream.ofNullable(LaneSettings.of(groups.find(other)))
                         .anyMatch(own -> own.base().equals(base)));
-        TreeMap<Integer, List<GetGroupLag.Queue>> rows = Stream.concat(Stream.of(base), lanes)
+        return Stream.concat(Stream.of(base), lanes).toList();
+    }
+
+    /** Where a group and its {@link #lanesOf lanes} are in each queue. */
+    List<Barriers.Position> positionsOf(String group, List<String> lanes, String topic) {
+        TreeMap<Integer, List<GetGroupLag.Queue>> rows = lanes.stream()
                 .flatMap(reader -> lag.of(reader, topic).stream())
                 .collect(Collectors.groupingBy(GetGroupLag.Queue::queueId, TreeMap::new, Collectors.toList()));
         // A group that locks its queues can never finish those that were removed.
         TopicConfig config = topics.find(topic);
-        if (config != null && queues.locksQueues(group)) {
+        boolean locksQueues = queues.locksQueues(group);
+        if (config != null && locksQueues) {
             rows.tailMap(config.readQueues()).replaceAll((id, hidden) -> List.of());
         }
+        boolean mayPoll = !locksQueues && Stream.ofNullable(groups.find(group)).anyMatch(queues::asksForOrder);
         return IntStream.range(0, rows.isEmpty() ? 0 : rows.lastKey() + 1)
-                .mapToObj(id -> queues.barriers()
-                        .stageOf(new GroupQueue(group, topic, id), positionOf(rows.getOrDefault(id, List.of()))))
+                .mapToObj(id -> positionOf(rows.getOrDefault(id, List.of()), mayPoll))
                 .toList();
     }
 
-    private static Barriers.Position positionOf(List<GetGroupLag.Queue> rows) {
+    /** A polling consumer without an offset may keep its own, so what it has pulled counts as finished. */
+    private static Barriers.Position positionOf(List<GetGroupLag.Queue> rows, boolean mayPoll) {
         OptionalLong owed = rows.stream()
                 .filter(row -> row.unconsumed() > 0 && row.state() != GetGroupLag.State.REMOVED)
-                .mapToLong(GetGroupLag.Queue::first)
+                .mapToLong(row -> row.first() + (row.offset() < 0 && mayPoll ? row.inFlight() : 0))
                 .min();
         return new Barriers.Position(
                 owed.orElse(rows.isEmpty() ? 0 : rows.get(0).max()), owed.isEmpty());
-    }
-
-    void forgetPassedBarriers() {
-        queues.barriers()
-                .forgetPassed(queue -> groups.contains(queue.group()) && topics.find(queue.topic()) != null
-                        ? offsets.find(queue.group(), queue.topic(), queue.queueId())
-                                .orElse(0)
-                        : Long.MAX_VALUE);
     }
 }

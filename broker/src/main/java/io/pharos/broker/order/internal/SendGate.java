@@ -8,6 +8,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.KeyedSend;
 import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class SendGate {
     private final Map<String, Traffic> traffic = new ConcurrentHashMap<>();
     private final CutTable table;
-    private final Predicate<String> topicExists;
+    private final Function<String, @Nullable TopicConfig> topics;
     private final Set<String> behind = ConcurrentHashMap.newKeySet();
 
     private static final class Traffic {
@@ -42,16 +43,20 @@ public final class SendGate {
         }
     }
 
-    public SendGate(CutTable table, Predicate<String> topicExists) {
+    public SendGate(CutTable table, Function<String, @Nullable TopicConfig> topics) {
         this.table = table;
-        this.topicExists = topicExists;
+        this.topics = topics;
+    }
+
+    private boolean exists(String topic) {
+        return topics.apply(topic) != null;
     }
 
     /** Intercepts a send. */
     public CompletionStage<Reply> send(Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         SendMessage send = (SendMessage) request;
         Traffic own = traffic.get(send.topic());
-        if (send.queueId() < 0 || (own == null && !topicExists.test(send.topic()))) {
+        if (send.queueId() < 0 || (own == null && !exists(send.topic()))) {
             return handler.get();
         }
         Traffic topic = own == null ? trafficOf(send.topic()) : own;
@@ -81,11 +86,18 @@ public final class SendGate {
         Cut cut = table.latest(send.topic());
         if (isClosed
                 || version != cut.version()
+                || (cut.move().to().isFixed() && hasLostQueue(send))
                 || (cut.phase() == GetSlots.Phase.CUT
                         && (cut.isTarget(send.queueId()) || cut.move().remapsKeys()))) {
             noteVersion(send.topic(), version);
             throw new RequestFailed(KeyedSend.KEY_MOVED, cut.move().to().producerText());
         }
+    }
+
+    /** Another tool has removed a queue, whose slot is about to move. */
+    private boolean hasLostQueue(SendMessage send) {
+        TopicConfig topic = topics.apply(send.topic());
+        return topic != null && send.queueId() >= Math.max(topic.readQueues(), topic.writeQueues());
     }
 
     private Traffic trafficOf(String topic) {
@@ -104,7 +116,7 @@ public final class SendGate {
 
     /** A producer or a peer has these slots, which this broker may have missed. */
     void noteVersion(String topic, long version) {
-        if (version > table.latest(topic).version() && topicExists.test(topic)) {
+        if (version > table.latest(topic).version() && exists(topic)) {
             behind.add(topic);
         }
     }
@@ -124,6 +136,6 @@ public final class SendGate {
     }
 
     public void forgetDeletedTopics() {
-        traffic.keySet().removeIf(topicExists.negate());
+        traffic.keySet().removeIf(topic -> !exists(topic));
     }
 }

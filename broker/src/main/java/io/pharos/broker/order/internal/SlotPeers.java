@@ -8,41 +8,46 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.ExchangeSlots;
-import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.PublishSlots;
 import io.pharos.protocol.internal.order.Slots;
+import io.pharos.protocol.internal.order.WantedSlots;
+import io.pharos.protocol.internal.roster.BrokerRoster;
+import io.pharos.protocol.internal.roster.GetBrokerRoster;
 import io.pharos.protocol.internal.roster.KeyLayout;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.TopicRoute;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Calls the other masters of a topic, and the name servers. Thread-safe; never blocks. */
 public record SlotPeers(ClusterClient cluster, String ownName) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final TopicRoute NO_ROUTE = new TopicRoute(List.of(), List.of(), Map.of(), null, null);
 
-    /** {@code isWritable} is false for a drained group, which may still have the slots of a deleted topic. */
-    record Response(ExchangeSlots.Answer answer, boolean isWritable) {
-        long version() {
-            return answer.move().to().version();
-        }
-
-        boolean hasOpened(long version) {
-            return version() > version || (version() == version && answer.phase() != GetSlots.Phase.CUT);
+    /** {@code answers} are by broker group, and lack those that have failed. */
+    record Round(TopicRoute route, Map<String, ExchangeSlots.Answer> answers) {
+        boolean isWritable(String broker) {
+            return route.queues().stream()
+                    .anyMatch(queues -> queues.brokerName().equals(broker) && KeyLayout.writable(queues) > 0);
         }
     }
 
-    /** The responses by broker group. A group that fails to give one is left out. */
-    CompletableFuture<Map<String, Response>> exchange(ExchangeSlots request) {
-        return ask(
-                cluster.route(request.topic()),
-                (route, peer, master) -> call(master, request)
-                        .thenApply(body -> new Response(ExchangeSlots.Answer.decode(body), isWritable(route, peer))));
+    CompletableFuture<Round> exchange(ExchangeSlots request) {
+        CompletableFuture<Optional<TopicRoute>> lookup =
+                cluster.route(request.topic()).exceptionally(failure -> Optional.empty());
+        return ask(lookup, (route, peer, master) -> call(master, request).thenApply(ExchangeSlots.Answer::decode))
+                .thenCombine(lookup, (answers, route) -> new Round(route.orElse(NO_ROUTE), answers));
     }
 
     /** A call of one master. */
@@ -74,37 +79,47 @@ public record SlotPeers(ClusterClient cluster, String ownName) {
         });
     }
 
-    private static boolean isWritable(TopicRoute route, String broker) {
-        return route.queues().stream()
-                .anyMatch(queues -> queues.brokerName().equals(broker) && KeyLayout.writable(queues) > 0);
+    /** The groups with slots that each responding name server has fenced for a topic, or no longer counts as members. */
+    CompletableFuture<Set<String>> abandoned(String topic, Slots slots, TopicRoute route) {
+        if (!WantedSlots.needsAbandoned(slots, route)) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        return askNameServers(new ListFences(), DecisionList::decode)
+                .thenCombine(
+                        askNameServers(new GetBrokerRoster(), BrokerRoster::decode),
+                        (fences, rosters) -> slots.owners().stream()
+                                .filter(owner -> holdsForAll(fences, list -> hasFence(list, owner, topic))
+                                        || holdsForAll(rosters, roster -> hasRemoved(roster, owner)))
+                                .collect(Collectors.toSet()));
     }
 
-    /** Whether this group is fenced for a topic on each name server that responds. A route alone does not tell that from a full disk. */
-    CompletableFuture<Boolean> isFenced(String topic) {
-        Set<Boolean> responses = ConcurrentHashMap.newKeySet();
-        return cluster.cachedRoute(topic)
-                .thenCompose(route ->
-                        CompletableFuture.allOf(route.filter(known -> !isWritable(known, ownName)).stream()
-                                .flatMap(readOnly -> cluster.nameServers().stream())
-                                .map(address -> call(address, new ListFences())
-                                        .thenAccept(body -> responses.add(hasFence(body, topic))))
-                                .toArray(CompletableFuture<?>[]::new)))
-                .handle((done, failure) -> responses.equals(Set.of(true)));
+    private static <T> boolean holdsForAll(List<T> responses, Predicate<T> condition) {
+        return !responses.isEmpty() && responses.stream().allMatch(condition);
     }
 
-    private boolean hasFence(ByteBuffer fences, String topic) {
-        return DecisionList.decode(fences).decisions().stream()
+    private static boolean hasFence(DecisionList fences, String broker, String topic) {
+        return fences.decisions().stream()
                 .map(Decision::key)
-                .anyMatch(key -> key.brokerName().equals(ownName)
+                .anyMatch(key -> key.brokerName().equals(broker)
                         && (key.isBroker() || key.topic().equals(topic)));
+    }
+
+    private static boolean hasRemoved(BrokerRoster roster, String broker) {
+        return roster.groups().stream()
+                .anyMatch(group -> group.name().equals(broker) && group.state() != RosterEntry.State.MEMBER);
+    }
+
+    private <T> CompletableFuture<List<T>> askNameServers(Request request, Function<ByteBuffer, T> decoder) {
+        List<T> responses = new CopyOnWriteArrayList<>();
+        return CompletableFuture.allOf(cluster.nameServers().stream()
+                        .map(address ->
+                                call(address, request).thenApply(decoder).thenAccept(responses::add))
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> responses);
     }
 
     /** Completes when each name server has responded or failed. */
     CompletableFuture<?> publish(String topic, Slots slots) {
-        PublishSlots request = new PublishSlots(topic, ownName, slots.producerText());
-        return CompletableFuture.allOf(cluster.nameServers().stream()
-                        .map(address -> cluster.callAsBroker(address, request, TIMEOUT))
-                        .toArray(CompletableFuture<?>[]::new))
-                .exceptionally(failure -> null);
+        return askNameServers(new PublishSlots(topic, ownName, slots.producerText()), body -> body);
     }
 }

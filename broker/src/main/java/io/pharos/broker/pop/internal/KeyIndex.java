@@ -1,9 +1,14 @@
 package io.pharos.broker.pop.internal;
 
 import io.pharos.broker.pop.internal.keys.KeyTurns;
+import io.pharos.broker.queue.internal.HeldKeys;
+import io.pharos.protocol.message.MessageRecord;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a group's unfinished messages in a topic, as far as they have been read. A master derives it from the queues
@@ -16,6 +21,9 @@ final class KeyIndex {
     final KeyTurns turns;
     final List<KeyQueue> queues;
     private final long seed;
+
+    /** Those that have held a message. A released key stays held until the index is rebuilt, so that no message overtakes. */
+    private final List<HeldKeys> holding = new CopyOnWriteArrayList<>();
 
     private volatile Runnable wakeUp = () -> {};
     private volatile long usedNanos;
@@ -89,6 +97,17 @@ final class KeyIndex {
 
     void setFull(boolean value) {
         full = value;
+    }
+
+    /** Whether a message waits for an earlier one of its key in another queue. {@code held} is null if no key does now. */
+    boolean isHeld(MessageRecord record, @Nullable HeldKeys held) {
+        String key = held == null && holding.isEmpty() ? null : rule.textOf(record);
+        if (key == null) {
+            return false;
+        }
+        long hash = KeyRule.sharedHash(key);
+        Predicate<HeldKeys> holds = keys -> keys.contains(hash, record.queueId(), record.queueOffset());
+        return holding.stream().anyMatch(holds) || (held != null && holds.test(held) && holding.add(held));
     }
 
     long hash(String key) {

@@ -7,6 +7,7 @@ import io.pharos.store.internal.queue.RecordFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * One queue of a {@link KeyIndex}, with the keys of the next unfinished messages that were read from it. As the filter of
@@ -23,6 +24,11 @@ final class KeyQueue implements TagFilter, RecordFilter {
 
     private static final long[] NONE = new long[0];
 
+    /** Held messages wait under this key, behind a message that is in no queue. An index is rebuilt when they are released. */
+    private static final long HELD_KEY = Long.MAX_VALUE;
+
+    private static final long HOLDING_MESSAGE = 1;
+
     final GroupQueue name;
     final PopQueue state;
     private final int position;
@@ -35,6 +41,7 @@ final class KeyQueue implements TagFilter, RecordFilter {
     private long nextToRead;
     private long bytesRead;
     private long maxBytes;
+    private Predicate<MessageRecord> isHeld = record -> false;
 
     KeyQueue(GroupQueue name, PopQueue state, int position, KeyRule rule, long seed) {
         this.name = name;
@@ -63,7 +70,8 @@ final class KeyQueue implements TagFilter, RecordFilter {
     }
 
     /** Prepares a read while no message is buffered. {@link #endRead} must follow. */
-    void beginRead(int messages, long bytes) {
+    void beginRead(int messages, long bytes, Predicate<MessageRecord> held) {
+        isHeld = held;
         buffer = new long[FIELDS * messages];
         first = 0;
         end = 0;
@@ -85,7 +93,7 @@ final class KeyQueue implements TagFilter, RecordFilter {
         }
         buffer[end++] = record.queueOffset();
         buffer[end++] = record.physicalOffset();
-        buffer[end++] = rule.keyOf(record, seed);
+        buffer[end++] = isHeld.test(record) ? HELD_KEY : rule.keyOf(record, seed);
         bytesRead += record.size();
         return false;
     }
@@ -151,6 +159,9 @@ final class KeyQueue implements TagFilter, RecordFilter {
         first += FIELDS;
         if (first == end) {
             buffer = NONE;
+        }
+        if (key == HELD_KEY && turns.keyOf(HOLDING_MESSAGE) == 0) {
+            turns.addDelivered(HELD_KEY, HOLDING_MESSAGE);
         }
         PopQueue.Status status = state.statusOf(offset);
         if (status == PopQueue.Status.UNDELIVERED) {

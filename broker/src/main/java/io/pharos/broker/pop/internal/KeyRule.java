@@ -32,6 +32,11 @@ record KeyRule(int limit, @Nullable String property, boolean ordersQueues) {
         return property == null ? null : MessageProperties.get(record.properties(), property);
     }
 
+    /** The same on all brokers. */
+    static long sharedHash(String key) {
+        return hash(key, 0);
+    }
+
     /** It is negative, unlike the numbers for messages without a key. */
     static long hash(String key, long seed) {
         long hash = seed;

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.queue.internal.HeldKeys;
 import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.ReadPacer;
 import io.pharos.broker.queue.internal.ReadPermit;
@@ -142,7 +143,8 @@ final class KeyScan {
         long to = from;
         long min = 0;
         List<Long> missing;
-        queue.beginRead(messages, bytes);
+        HeldKeys held = context.source().heldKeys(queue.name.group(), queue.name.topic());
+        queue.beginRead(messages, bytes, record -> index.isHeld(record, held));
         try {
             ReadResult found =
                     plan.read(new QueueRead(queue.name.topic(), queue.name.queueId(), from, messages, bytes, queue));

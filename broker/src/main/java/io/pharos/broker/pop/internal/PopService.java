@@ -395,6 +395,10 @@ public final class PopService implements MasterService {
         return new LeaseReports(context);
     }
 
+    public UnfinishedKeys unfinishedKeys() {
+        return new UnfinishedKeys(context);
+    }
+
     /** What tools may know about keys and broadcasts. */
     public KeyReports keyReports() {
         return new KeyReports(context);

@@ -3,22 +3,28 @@ package io.pharos.broker.order.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.queue.internal.HeldKeys;
+import io.pharos.protocol.internal.order.ExchangeSlots.StuckKey;
 import io.pharos.protocol.internal.order.SlotMove;
-import io.pharos.protocol.internal.order.SlotPlans;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.testkit.ManualClock;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A master's record of a move can take effect long after it has read the ends of its queues. */
 class BarriersTest {
     private static final GroupQueue QUEUE = new GroupQueue("billing", "orders", 0);
     private static final Slots BEFORE = Slots.of(Map.of("a", 1, "b", 1), true).after(Slots.NONE, 1);
     private static final SlotMove MOVE =
-            new SlotMove(BEFORE, SlotPlans.leave(BEFORE, "a", List.of("b")).after(BEFORE, 2), false, List.of());
+            new SlotMove(BEFORE, Slots.of(Map.of("b", 1), true).after(BEFORE, 2), false, List.of());
 
     /** That of a queue which the group has finished up to the cut. */
     private static final long FINISHED = 2 * MOVE.to().version();
@@ -28,6 +34,63 @@ class BarriersTest {
     private Cut apply(Cut cut) {
         table.apply(ByteBuffer.wrap(CutTable.put("orders", cut)), 0);
         return cut;
+    }
+
+    /** Returns whether held keys are released. */
+    private static boolean report(Barriers barriers, Map<String, List<Long>> stages, StuckKey... stuck) {
+        List<KnownProgress.Report> reports = new ArrayList<>();
+        reports.add(new KnownProgress.Report("b", 2, List.of(), List.of()));
+        stages.forEach((broker, own) -> reports.add(new KnownProgress.Report(broker, 2, own, List.of(stuck))));
+        return barriers.update("orders", "billing", reports, Stream.of(stuck));
+    }
+
+    @Test
+    void finishedQueueIsRememberedOverARestartWhileItsBrokerIsDown(@TempDir Path folder) {
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
+        Barriers before = new Barriers(table, "b", new ManualClock());
+        ProgressFile file = new ProgressFile(folder.resolve("moveProgress"), before);
+        report(before, Map.of("a", List.of(FINISHED)));
+        file.save();
+
+        Barriers after = new Barriers(table, "b", new ManualClock());
+        assertThat(limitAfter(after, Map.of())).isEqualTo(10);
+        assertThat(new ProgressFile(folder.resolve("moveProgress"), after).isNewStore())
+                .isFalse();
+        assertThat(limitAfter(after, Map.of())).isEqualTo(30);
+    }
+
+    /** Never regenerate the file. Its group has finished the queue of a, except for one key. */
+    @Test
+    void storedProgressKeepsOpening(@TempDir Path folder) throws IOException {
+        Files.copy(Path.of("src/test/resources/formats/moveProgress.gen-2"), folder.resolve("moveProgress.gen-2"));
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
+        Barriers barriers = new Barriers(table, "b", new ManualClock());
+
+        assertThat(new ProgressFile(folder.resolve("moveProgress"), barriers).isNewStore())
+                .isTrue();
+
+        assertThat(barriers.heldKeys("orders", "billing").contains(77, 0, 10)).isTrue();
+        assertThat(limitAfter(barriers, Map.of())).isEqualTo(30);
+    }
+
+    @Test
+    void stuckKeyIsHeldUntilItsOwnBrokerReportsItFinished() {
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
+        Barriers barriers = new Barriers(table, "b", new ManualClock());
+
+        report(barriers, Map.of("a", List.of(FINISHED)), new StuckKey("a", 0, 77, 0, FINISHED));
+
+        assertThat(barriers.limit(QUEUE, 0, 30)).isEqualTo(30);
+        HeldKeys held = barriers.heldKeys("orders", "billing");
+        assertThat(held.contains(77, 0, 10)).isTrue();
+        assertThat(held.contains(77, 0, 9)).isFalse();
+        assertThat(held.contains(78, 0, 10)).isFalse();
+        assertThat(report(barriers, Map.of())).as("while a is down").isFalse();
+        assertThat(report(barriers, Map.of("a", List.of(FINISHED - 1))))
+                .as("before a has searched again")
+                .isFalse();
+        assertThat(report(barriers, Map.of("a", List.of(FINISHED)))).isTrue();
+        assertThat(barriers.heldKeys("orders", "billing")).isNull();
     }
 
     @Test
@@ -41,16 +104,16 @@ class BarriersTest {
 
         apply(cut.opened(List.of(20L)));
         assertThat(barriers.limit(QUEUE, 15, 30)).isEqualTo(20);
-        barriers.update("orders", "billing", Map.of("a", List.of(FINISHED - 1)), Set.of("a"));
+        report(barriers, Map.of("a", List.of(FINISHED - 1)));
         assertThat(barriers.limit(QUEUE, 20, 30)).isEqualTo(20);
-        barriers.update("orders", "billing", Map.of("a", List.of(FINISHED)), Set.of("a"));
+        report(barriers, Map.of("a", List.of(FINISHED)));
         assertThat(barriers.limit(QUEUE, 20, 30)).isEqualTo(30);
     }
 
     /** How far a reader at the start of the queue may read after a report of these stages. */
     private static long limitAfter(Barriers barriers, Map<String, List<Long>> stages) {
         barriers.limit(QUEUE, 0, 30);
-        barriers.update("orders", "billing", stages, stages.keySet());
+        report(barriers, stages);
         return barriers.limit(QUEUE, 0, 30);
     }
 
@@ -60,13 +123,14 @@ class BarriersTest {
         Barriers barriers = new Barriers(table, "b", clock);
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
         Map<String, List<Long>> finished = Map.of("a", List.of(FINISHED));
-        barriers.reset("orders", "other", 0);
+        barriers.reset("orders", "other");
         assertThat(limitAfter(barriers, finished)).isEqualTo(30);
 
-        barriers.reset("orders", "billing", 0);
+        barriers.reset("orders", "billing");
         assertThat(limitAfter(barriers, finished)).isEqualTo(10);
 
         clock.advance(Barriers.RESET_TIME);
+        barriers.waitingGroups();
         assertThat(limitAfter(barriers, finished)).isEqualTo(30);
     }
 
@@ -83,7 +147,12 @@ class BarriersTest {
         Barriers barriers = new Barriers(table, "b", new ManualClock());
         assertThat(limitAfter(barriers, unfinished)).isEqualTo(10);
         assertThat(limitAfter(barriers, Map.of())).isEqualTo(10);
+        SlotMove away = new SlotMove(back.to(), MOVE.to().after(back.to(), 4), false, List.of());
+        apply(Cut.of(away, "b", List.of(30L)).opened(List.of(30L)));
+        assertThat(limitAfter(barriers, unfinished)).isEqualTo(10);
         assertThat(limitAfter(barriers, Map.of("a", List.of(FINISHED)))).isEqualTo(30);
+        report(barriers, Map.of("a", List.of(FINISHED)), new StuckKey("a", 0, 77, 0, FINISHED));
+        assertThat(barriers.heldKeys("orders", "billing").contains(77, 0, 10)).isTrue();
     }
 
     @Test
@@ -91,10 +160,13 @@ class BarriersTest {
         Barriers barriers = new Barriers(table, "a", new ManualClock());
 
         Cut cut = apply(Cut.of(MOVE, "a", List.of(10L)));
-        assertThat(barriers.stageOf(QUEUE, new Barriers.Position(10, true))).isLessThan(FINISHED);
+        assertThat(barriers.stageOf(QUEUE, new Barriers.Position(10, true), true))
+                .isLessThan(FINISHED);
 
         apply(cut.opened(List.of(12L)));
-        assertThat(barriers.stageOf(QUEUE, new Barriers.Position(11, false))).isLessThan(FINISHED);
-        assertThat(barriers.stageOf(QUEUE, new Barriers.Position(12, false))).isGreaterThanOrEqualTo(FINISHED);
+        assertThat(barriers.stageOf(QUEUE, new Barriers.Position(11, false), true))
+                .isLessThan(FINISHED);
+        assertThat(barriers.stageOf(QUEUE, new Barriers.Position(12, false), true))
+                .isGreaterThanOrEqualTo(FINISHED);
     }
 }

@@ -44,6 +44,8 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
      *
      * @param peers the broker groups that have responded to its last exchange
      * @param producers the kinds that have sent since the broker's start
+     * @param previous the slots before the latest move; null from Pharos 1.3.0, as is the offer
+     * @param isLevelFree whether slots cannot block a return to an earlier release, because their level is in use or the store is newer
      */
     public record Status(
             String topic,
@@ -54,12 +56,27 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
             boolean deduplicates,
             List<String> peers,
             List<Placement> producers,
-            List<Wait> waits) {
+            List<Wait> waits,
+            @Nullable Slots previous,
+            @Nullable QueueOffer offer,
+            boolean isLevelFree) {
         /** This status without a presumption of order that the groups which have started anywhere disprove. */
         public Status given(Set<Long> started) {
             return readers.expected.isEmpty() || !started.containsAll(readers.expected)
                     ? this
-                    : new Status(topic, slots, phase, false, readers, deduplicates, peers, producers, waits);
+                    : new Status(
+                            topic,
+                            slots,
+                            phase,
+                            false,
+                            readers,
+                            deduplicates,
+                            peers,
+                            producers,
+                            waits,
+                            previous,
+                            offer,
+                            isLevelFree);
         }
     }
 
@@ -76,8 +93,18 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
         }
     }
 
-    /** A group gets no newer messages of a queue until it has finished the older ones in another. */
-    public record Wait(String group, int queueId, Slots.Place source, boolean sourceResponds, long seconds) {
+    /**
+     * A group gets no newer messages of a queue until it has finished the older ones in another.
+     *
+     * @param keys null unless only this many keys wait, in whichever queue
+     */
+    public record Wait(
+            String group,
+            int queueId,
+            Slots.Place source,
+            boolean sourceResponds,
+            long seconds,
+            @Nullable Integer keys) {
         /** In place of a queue id: single lite topics wait, and no queue does. */
         public static final int LITE_TOPICS = -1;
     }

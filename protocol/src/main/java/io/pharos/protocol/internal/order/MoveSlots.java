@@ -8,7 +8,7 @@ import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 
 /**
- * MOVE_SLOTS (31294): begins a move of a topic's slots, which the brokers then finish by themselves. An extension.
+ * MOVE_SLOTS (31294): records a topic's first slots, or begins a move that the brokers then finish by themselves. An extension.
  *
  * <p>Responses: 0; 29 if another move has come first.
  *

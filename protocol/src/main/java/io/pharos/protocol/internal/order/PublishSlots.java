@@ -5,7 +5,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
- * PUBLISH_SLOTS (31008): gives a name server the slots of a topic, for the {@code orderTopicConf} of its route. An extension.
+ * PUBLISH_SLOTS (31008): gives a name server the slots of a topic, to which it limits the writable queues of its route. An extension.
  *
  * <p>Responses: 0. A master repeats it, because a name server forgets slots that nobody has published for five minutes.
  *

@@ -21,9 +21,14 @@ public record SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String
                         || from.places().size() != to.places().size());
     }
 
+    /** Whether all keys go to one queue. They then come from each queue that producers have used, with or without a slot. */
+    private boolean gathers() {
+        return remapsKeys() && to.places().size() == 1;
+    }
+
     /** The other queues that may have earlier messages of the keys that a queue has after the move. */
     public Set<Place> sourcesOf(Place target) {
-        if (!remapsKeys() || from.unified()) {
+        if (!remapsKeys() || from.unified() || gathers()) {
             return sourcesByRemainder(target);
         }
         Set<Place> all = new HashSet<>(to.places().contains(target) ? from.places() : List.of());
@@ -42,6 +47,9 @@ public record SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String
                 sources.add(before.get(old));
             }
         }
+        if (gathers() && after.contains(target)) {
+            sources.addAll(Slots.of(from.queues(), true).places());
+        }
         sources.remove(target);
         return sources;
     }
@@ -54,6 +62,7 @@ public record SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String
         if (remapsKeys()) {
             names.addAll(from.owners());
             names.addAll(to.owners());
+            names.addAll(gathers() ? from.queues().keySet() : Set.of());
         }
         for (int slot = 0; slot < Math.min(before.size(), after.size()); slot++) {
             if (!before.get(slot).equals(after.get(slot))) {
@@ -64,7 +73,7 @@ public record SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String
         return names;
     }
 
-    static int gcd(int first, int second) {
+    private static int gcd(int first, int second) {
         return second == 0 ? first : gcd(second, first % second);
     }
 }

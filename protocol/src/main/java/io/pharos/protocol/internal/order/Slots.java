@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Where the keys of a topic go: a fixed list of slots, each of which names a queue. A key's slot never changes when broker groups
- * come and go; whole slots move. Immutable. Its JSON form is stored.
+ * Where the keys of a topic go: a fixed list of slots, each of which names a queue. At rest, each writable queue has one slot.
+ * Immutable. Its JSON form is stored.
  *
  * @param version grows with each change; 0 for a topic that has never had one
  * @param unified whether gRPC producers take the remainder of a key's hash like the others, and not a jump hash
@@ -28,10 +28,13 @@ public record Slots(long version, boolean unified, List<Run> runs, Map<String, I
     public static final int FEATURE_LEVEL = 7;
     public static final int MAX_SLOTS = 8_192;
 
+    /** The field of a route query whose sender learns slots from the brokers, and so gets a route with all writable queues. */
+    public static final String FOLLOWER_FIELD = "pharosFollowsSlots";
+
     /**
      * Consecutive slots in the first queues of a broker group, which is all that a route's {@code orderTopicConf} can express.
      *
-     * @param home the group that gets them back when it returns
+     * @param home the group to which Pharos 1.3.0 returns them
      */
     public record Run(String broker, int count, String home) {}
 

@@ -10,13 +10,19 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.lite.internal.LiteProgress;
 import io.pharos.broker.lite.internal.NameOrder;
 import io.pharos.broker.order.internal.CutLog;
+import io.pharos.broker.order.internal.CutTable;
 import io.pharos.broker.order.internal.MovedIds;
 import io.pharos.broker.order.internal.NameBarriers;
 import io.pharos.broker.order.internal.OrderedReaders;
+import io.pharos.broker.order.internal.ProgressFile;
+import io.pharos.broker.order.internal.ReaderProgress;
 import io.pharos.broker.order.internal.SendGate;
 import io.pharos.broker.order.internal.SlotExchange;
 import io.pharos.broker.order.internal.SlotPeers;
+import io.pharos.broker.order.internal.SlotReports;
+import io.pharos.broker.pop.internal.UnfinishedKeys;
 import io.pharos.broker.queue.internal.LongPolls;
+import io.pharos.broker.registration.internal.feature.StoreIdentity;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
@@ -27,6 +33,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.GetLiteBacklog;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.MoveSlots;
 import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.SlotMove;
@@ -44,6 +51,7 @@ import java.util.function.Supplier;
 /** Moves the keys of topics between queues without breaking their order. */
 public final class OrderFeature implements Feature {
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration SAVE_PERIOD = Duration.ofSeconds(1);
 
     private final FeatureContext context;
     private final StorageFeature storage;
@@ -55,27 +63,36 @@ public final class OrderFeature implements Feature {
     private final LiteProgress lite;
     private final NameBarriers names;
     private final MovedIds ids;
+    private final SlotReports reports;
+    private final ProgressFile file;
+    private final StoreIdentity identity;
+
+    /** The other features that moves depend on. */
+    public record Peers(
+            ClusterClient cluster, StoreIdentity store, LongPolls polls, LiteProgress lite, UnfinishedKeys keys) {}
 
     /** {@code worker} waits for the disk and the replicas. */
     public OrderFeature(
-            FeatureContext context,
-            StorageFeature storage,
-            OrderedReaders readers,
-            ClusterClient cluster,
-            LongPolls polls,
-            LiteProgress lite,
-            Executor worker) {
-        this.lite = lite;
+            FeatureContext context, StorageFeature storage, OrderedReaders readers, Peers others, Executor worker) {
         this.context = context;
         this.storage = storage;
         this.readers = readers;
-        this.polls = polls;
-        gate = new SendGate(readers.queues().table(), topic -> readers.topics().find(topic) != null);
-        log = new CutLog(context, storage, readers.queues().table(), gate);
-        SlotPeers peers = new SlotPeers(cluster, context.config().get().get(BrokerKeys.BROKER_NAME));
-        names = new NameBarriers(readers.queues().table(), peers, context.clock());
-        ids = new MovedIds(readers.queues().table(), peers, context.clock());
-        exchange = new SlotExchange(context, log, gate, peers, readers, names, worker);
+        lite = others.lite;
+        polls = others.polls;
+        identity = others.store;
+        CutTable table = readers.queues().table();
+        String ownName = context.config().get().get(BrokerKeys.BROKER_NAME);
+        gate = new SendGate(table, readers.topics()::find);
+        log = new CutLog(context, storage, table, gate);
+        SlotPeers peers = new SlotPeers(others.cluster, ownName);
+        names = new NameBarriers(table, peers, context.clock());
+        ids = new MovedIds(table, peers, context.clock());
+        ReaderProgress progress = new ReaderProgress(readers, others.keys, ownName, context.clock());
+        exchange = new SlotExchange(context, log, gate, peers, progress, worker);
+        file = new ProgressFile(
+                context.config().get().configFolder().resolve("moveProgress"),
+                readers.queues().barriers());
+        reports = new SlotReports(readers, gate, exchange, names, () -> usesSlots() || file.isNewStore());
     }
 
     @Override
@@ -98,6 +115,8 @@ public final class OrderFeature implements Feature {
                         RequestDescriptor.replica(ExchangeSlots.SPEC, Action.GET),
                         RequestDescriptor.operator(MoveSlots.SPEC, Action.CREATE)
                                 .onTopic(MoveSlots::topic),
+                        RequestDescriptor.operator(LimitSlots.SPEC, Action.CREATE)
+                                .onTopic(LimitSlots::topic),
                         RequestDescriptor.operator(ReleaseSlots.SPEC, Action.CREATE)
                                 .onTopic(ReleaseSlots::topic))
                 .on(
@@ -110,6 +129,7 @@ public final class OrderFeature implements Feature {
                         Handler.answering((request, on) ->
                                 Reply.ok(exchange.answer(request).encode())))
                 .on(admin, MoveSlots.SPEC, Handler.answering(this::move))
+                .on(admin, LimitSlots.SPEC, Handler.answering(this::limit))
                 .on(admin, ReleaseSlots.SPEC, Handler.answering(this::release))
                 .intercept(
                         InvokeBrokerToResetOffset.SPEC.code(),
@@ -125,8 +145,16 @@ public final class OrderFeature implements Feature {
                         .barriers()
                         .countByGroup()
                         .forEach((group, count) -> gauge.call(count.doubleValue(), group))));
+        broker.onStart(this::startSaving);
         broker.onStart(() -> context.timer().every(TICK, this::tick));
         broker.onStart(() -> context.timer().every(Duration.ofMinutes(1), this::forgetDeletedTopics));
+    }
+
+    private void startSaving() {
+        if (identity.isNew()) {
+            file.storeCreated();
+        }
+        var unused = context.background().every(SAVE_PERIOD, file::save);
     }
 
     private void tick() {
@@ -142,21 +170,27 @@ public final class OrderFeature implements Feature {
 
     /** Consumers read on before the response is sent, and the next queue is reset only after it. */
     private CompletionStage<Reply> reset(InvokeBrokerToResetOffset request, Supplier<CompletionStage<Reply>> handler) {
-        Runnable closeBarriers = () -> exchange.offsetsReset(request.topic(), request.group(), request.queueId());
+        Runnable closeBarriers = () -> exchange.offsetsReset(request.topic(), request.group());
         closeBarriers.run();
         return handler.get().whenComplete((reply, failure) -> closeBarriers.run());
     }
 
     private Reply move(MoveSlots request, Exchange on) {
         SlotMove move = request.decodeMove();
-        log.begin(request.topic(), move);
+        exchange.begin(request.topic(), move);
         Audit.changed(
                 "slots moved",
                 request.topic(),
                 Who.of(on),
                 move.from().routeText(),
                 move.to().routeText());
-        exchange.tick();
+        return Reply.OK;
+    }
+
+    private Reply limit(LimitSlots request, Exchange on) {
+        if (exchange.limit(request.topic(), request.decodeLimits())) {
+            Audit.changed("slots limited", request.topic(), Who.of(on), "", request.limits());
+        }
         return Reply.OK;
     }
 
@@ -168,9 +202,12 @@ public final class OrderFeature implements Feature {
 
     /** With a replica that is too old for slots, commands treat the group like one of an earlier release. */
     private List<GetSlots.Status> report(GetSlots request) {
-        var level = storage.state().level();
-        return level.inUse() >= Slots.FEATURE_LEVEL || level.isSupported(Slots.FEATURE_LEVEL)
-                ? exchange.report(request)
+        return usesSlots() || storage.state().level().isSupported(Slots.FEATURE_LEVEL)
+                ? reports.report(request)
                 : List.of();
+    }
+
+    private boolean usesSlots() {
+        return storage.state().level().inUse() >= Slots.FEATURE_LEVEL;
     }
 }

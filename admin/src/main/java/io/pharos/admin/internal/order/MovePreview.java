@@ -1,0 +1,100 @@
+package io.pharos.admin.internal.order;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.pop.GetBlockedKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** What a move of a topic's keys means for its consumer groups. A broker that does not respond, or denies a query, is left out. */
+final class MovePreview {
+    private static final int MAX_GROUPS = 10;
+
+    /** Fewer attempts are ordinary retries. */
+    private static final int FAILING_ATTEMPTS = 3;
+
+    private MovePreview() {}
+
+    /** {@code statuses} are from a query for all topics, which names only each topic's own groups. */
+    static List<String> of(AdminClient client, String topic, Map<BrokerClient, GetSlots.Status> statuses) {
+        long routeSeconds = statuses.values().stream()
+                        .anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE))
+                ? max(client, statuses.keySet(), broker -> broker.config().number("permissionGraceSeconds"))
+                : 0;
+        Set<Long> hashes = statuses.values().stream()
+                .flatMap(status -> status.readers().started().stream())
+                .collect(Collectors.toSet());
+        StringBuilder summary = new StringBuilder("the keys of topic " + topic + " move in order");
+        if (routeSeconds > 0) {
+            summary.append(", through one queue for about ")
+                    .append(2 * routeSeconds)
+                    .append(" s");
+        }
+        List<String> warnings = new ArrayList<>();
+        for (String group : namesOf(client, statuses.keySet(), hashes).stream()
+                .limit(MAX_GROUPS)
+                .toList()) {
+            long lagSeconds = max(client, statuses.keySet(), broker -> lagSeconds(broker, group, topic));
+            summary.append("; group %s waits about %d s".formatted(group, Math.max(1, routeSeconds + lagSeconds)));
+            statuses.keySet()
+                    .forEach(broker -> failingMessage(broker, group, topic)
+                            .ifPresent(message -> warnings.add("warning: in group " + group + ", " + message
+                                    + "; moved keys wait until it is finished or skipped")));
+        }
+        warnings.add(0, summary.toString());
+        return warnings;
+    }
+
+    /** See {@link GetSlots.Readers#hashOf}. */
+    static Set<String> namesOf(AdminClient client, Set<BrokerClient> brokers, Set<Long> hashes) {
+        return client.gather(brokers, BrokerClient::groups).value().values().stream()
+                .flatMap(table -> table.keySet().stream())
+                .filter(name -> hashes.contains(GetSlots.Readers.hashOf(name)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static long max(AdminClient client, Set<BrokerClient> brokers, Function<BrokerClient, Long> query) {
+        return client.gather(brokers, query).value().values().stream().reduce(0L, Math::max);
+    }
+
+    private static long lagSeconds(BrokerClient broker, String group, String topic) {
+        Command response = broker.call(new GetGroupLag(group, topic));
+        return requireNonNullElse(GetGroupLag.ageMillis(response.ext()), 0L) / 1_000;
+    }
+
+    /** Describes a message on which a group makes no progress at a broker. */
+    static Optional<String> failingMessage(BrokerClient broker, String group, String topic) {
+        return AdminClient.attempt(broker, same -> findFailing(broker, group, topic))
+                .value()
+                .flatMap(found -> found);
+    }
+
+    private static Optional<String> findFailing(BrokerClient broker, String group, String topic) {
+        return broker.read(new GetBlockedKeys(group, topic, null), GetBlockedKeys.Answer::decode).keys().stream()
+                .filter(key -> key.attempts() >= FAILING_ATTEMPTS)
+                .map(key -> "message %s of key %s on %s is in its attempt %d"
+                        .formatted(
+                                Quoted.bounded(key.messageId()),
+                                Quoted.bounded(key.key()),
+                                broker.name(),
+                                key.attempts()))
+                .findFirst()
+                .or(() -> broker.stalls(group).stream()
+                        .filter(stall -> stall.topic().equals(topic))
+                        .map(stall ->
+                                "queue %d on %s was %s".formatted(stall.queueId(), broker.name(), stall.problem()))
+                        .findFirst());
+    }
+}

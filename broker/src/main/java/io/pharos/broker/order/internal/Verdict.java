@@ -1,0 +1,135 @@
+package io.pharos.broker.order.internal;
+
+import io.pharos.broker.queue.internal.HeldKeys;
+import io.pharos.protocol.internal.order.ExchangeSlots.StuckKey;
+import io.pharos.protocol.internal.order.ReleaseSlots;
+import io.pharos.protocol.internal.order.Slots.Place;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Which barriers a group may pass, and which keys it must still hold back, by what one exchange has shown. Thread-safe. */
+final class Verdict implements HeldKeys {
+    private final CutTable table;
+    private final KnownProgress progress;
+    private final Set<String> responding;
+    private final Map<Barrier, Optional<Place>> blockers = new ConcurrentHashMap<>();
+
+    private volatile @Nullable Map<Long, Long> heldFrom;
+
+    private record Barrier(Place queue, long version) {}
+
+    /** Without a {@code responding} broker group, no exchange has checked the progress yet, and all barriers are closed. */
+    Verdict(CutTable table, KnownProgress progress, Set<String> responding) {
+        this.table = table;
+        this.progress = progress;
+        this.responding = responding;
+    }
+
+    KnownProgress progress() {
+        return progress;
+    }
+
+    boolean responds(String broker) {
+        return responding.contains(broker);
+    }
+
+    boolean opens(Place queue, long version) {
+        return !responding.isEmpty() && unfinishedSource(queue, version).isEmpty();
+    }
+
+    /** A queue in which the group has yet to finish the earlier messages of the keys that a move has brought to another. */
+    Optional<Place> unfinishedSource(Place queue, long version) {
+        return blockers.computeIfAbsent(new Barrier(queue, version), barrier -> Optional.ofNullable(search(barrier)));
+    }
+
+    private @Nullable Place search(Barrier barrier) {
+        List<Cut> cuts = table.of(progress.topic());
+        Set<Place> targets = new HashSet<>(Set.of(barrier.queue));
+        // A released source no longer answers for the queues from which it had its keys, so the search continues there.
+        for (int index = cuts.size() - 1; index >= 0 && !targets.isEmpty(); index--) {
+            Cut cut = cuts.get(index);
+            for (Place target : cut.version() > barrier.version ? Set.<Place>of() : Set.copyOf(targets)) {
+                if (cut.version() == barrier.version) {
+                    targets.remove(target);
+                }
+                Set<Place> late = cut.move().waitsForRoutes() ? cut.move().sourcesByRemainder(target) : Set.of();
+                for (Place source : cut.move().sourcesOf(target)) {
+                    if (waitsFor(source, cut)
+                            && stageAt(source) < 2 * cut.version() + (late.contains(source) ? 1 : 0)) {
+                        return source;
+                    }
+                    if (cut.isReleased(source.broker())) {
+                        targets.add(source);
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean waitsFor(Place source, Cut cut) {
+        return !cut.isReleased(source.broker()) || hasReturned(source, cut);
+    }
+
+    /** Whether a drained group has had slots again, so that a reset or a new group waits for it. At stage 0 it has no record of any move. */
+    private boolean hasReturned(Place source, Cut cut) {
+        String broker = source.broker();
+        return !cut.isReleased(ReleaseSlots.ALL)
+                && !cut.move().lost().contains(broker)
+                && stageAt(source) != 0
+                && table.of(progress.topic()).stream()
+                        .anyMatch(later -> !later.isReleased(broker)
+                                && later.version() > cut.version()
+                                && later.move().to().queuesUsedOn(broker) > 0);
+    }
+
+    /** A group without the topic or without a move has nothing in a queue that it lacks, as long as it says so. */
+    private long stageAt(Place queue) {
+        return progress.reportOf(queue.broker())
+                .map(report -> report.version() == 0
+                                && queue.queueId() >= report.stages().size()
+                                && responds(queue.broker())
+                        ? Long.MAX_VALUE
+                        : report.stageOf(queue.queueId()))
+                .orElse(-1L);
+    }
+
+    /** The first move whose messages wait for a stuck key. */
+    private Optional<Cut> firstWaitFor(StuckKey key) {
+        return table.of(progress.topic()).stream()
+                .filter(cut -> cut.version() > key.version() && waitsFor(new Place(key.broker(), key.queueId()), cut))
+                .findFirst();
+    }
+
+    /** The stuck keys for which the messages of a later move wait. */
+    Stream<StuckKey> heldKeys() {
+        return progress.stuck().stream().filter(key -> firstWaitFor(key).isPresent());
+    }
+
+    /** By the hash of each held key, the version from which on its messages wait. */
+    Map<Long, Long> heldFrom() {
+        Map<Long, Long> known = heldFrom;
+        if (known == null) {
+            Map<Long, Long> found = new HashMap<>();
+            progress.stuck()
+                    .forEach(key ->
+                            firstWaitFor(key).ifPresent(cut -> found.merge(key.hash(), cut.version(), Math::min)));
+            known = found;
+            heldFrom = found;
+        }
+        return known;
+    }
+
+    @Override
+    public boolean contains(long keyHash, int queueId, long offset) {
+        Long version = heldFrom().get(keyHash);
+        return version != null && table.versionAt(progress.topic(), queueId, offset) >= version;
+    }
+}

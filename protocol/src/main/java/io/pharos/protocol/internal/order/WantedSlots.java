@@ -1,0 +1,185 @@
+package io.pharos.protocol.internal.order;
+
+import io.pharos.protocol.internal.order.LimitSlots.Limits;
+import io.pharos.protocol.internal.roster.KeyLayout;
+import io.pharos.protocol.route.QueueData;
+import io.pharos.protocol.route.TopicRoute;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Where the keys of a topic belong, and the next step there. A pure function of the topic's queues, permissions and fences, and of
+ * the roster. The leading master takes that step, and a command computes the same to know what it waits for.
+ *
+ * @param offers of the masters that respond, by broker group
+ * @param abandoned the groups that are fenced for the topic, or are no longer members; see {@link #needsAbandoned}
+ */
+public record WantedSlots(
+        Slots current, TopicRoute route, Map<String, QueueOffer> offers, Set<String> abandoned, Limits limits) {
+    /** Whether the result depends on the fences and the roster, because a route does not say why it has no writable queue of a group. */
+    public static boolean needsAbandoned(Slots current, TopicRoute route) {
+        return current.owners().stream().anyMatch(owner -> routed(route, owner) == 0);
+    }
+
+    /** The masters that may begin a move. The first of them does. */
+    public static Comparator<String> leadersFirst(Slots current) {
+        Set<String> owners = current.owners();
+        return Comparator.comparing((String name) -> !owners.contains(name)).thenComparing(Comparator.naturalOrder());
+    }
+
+    private static int routed(TopicRoute route, String broker) {
+        return hasMaster(route, broker)
+                ? route.queues().stream()
+                        .filter(queues -> queues.brokerName().equals(broker))
+                        .mapToInt(KeyLayout::writable)
+                        .sum()
+                : 0;
+    }
+
+    private static boolean hasMaster(TopicRoute route, String broker) {
+        return route.brokers().stream()
+                .anyMatch(group ->
+                        group.brokerName().equals(broker) && group.addresses().containsKey(0L));
+    }
+
+    private Stream<String> brokers() {
+        return Stream.concat(route.queues().stream().map(QueueData::brokerName), current.owners().stream())
+                .distinct();
+    }
+
+    /** Whether an operator has stopped the writes to a running group. */
+    private boolean isClosed(String broker) {
+        QueueOffer offer = offers.get(broker);
+        if (offer == null || routed(route, broker) > 0) {
+            return offer != null && offer.queues() == 0;
+        }
+        return abandoned.contains(broker)
+                || (offer.isKnown()
+                        ? offer.queues() == 0
+                        : route.reservedQueues().getOrDefault(broker, 0) == 0);
+    }
+
+    /** Whether an operator has gone on without a group that does not respond. */
+    private boolean isLost(String broker) {
+        return !offers.containsKey(broker)
+                && (limits.lost().contains(broker) || (abandoned.contains(broker) && routed(route, broker) == 0));
+    }
+
+    /** A group with a full disk takes part only in the move that a command has asked of it. */
+    private boolean takesPart(String broker) {
+        return offers.containsKey(broker)
+                && (routed(route, broker) > 0
+                        || isClosed(broker)
+                        || limits.queuesOf(broker) < current.queuesUsedOn(broker));
+    }
+
+    /** The queues of a group that are to have keys, whatever the limits. One that is down or full keeps what it has. */
+    public int openQueuesOf(String broker) {
+        QueueOffer offer = offers.get(broker);
+        int routed = routed(route, broker);
+        if (isClosed(broker) || isLost(broker)) {
+            return 0;
+        }
+        if (offer == null || routed == 0) {
+            return current.queuesUsedOn(broker);
+        }
+        return offer.isKnown() ? Math.min(routed, offer.queues()) : routed;
+    }
+
+    /** The positive number of queues that are to have keys, by broker group. */
+    public SortedMap<String, Integer> queues() {
+        SortedMap<String, Integer> queues = new TreeMap<>();
+        brokers().forEach(broker -> queues.put(broker, Math.min(openQueuesOf(broker), limits.queuesOf(broker))));
+        queues.values().removeIf(count -> count <= 0);
+        return queues;
+    }
+
+    /** Empty if the keys are where they belong. A topic that accepts no writes keeps its slots. */
+    private Optional<Slots> target() {
+        Map<String, Integer> queues = queues();
+        long count = queues.values().stream().mapToLong(Integer::longValue).sum();
+        return !current.isFixed() || count == 0 || count > Slots.MAX_SLOTS
+                ? Optional.empty()
+                : Optional.of(Slots.of(queues, current.unified() || limits.unifies()))
+                        .filter(target -> target.unified() != current.unified()
+                                || !target.routeText().equals(current.routeText()));
+    }
+
+    /** The groups that are down or full, and without which the keys cannot get where they belong. */
+    public List<String> awaited() {
+        return target().isEmpty()
+                ? List.of()
+                : current.owners().stream()
+                        .filter(owner -> !takesPart(owner) && !isLost(owner))
+                        .toList();
+    }
+
+    public boolean waitsForRoutes() {
+        return offers.values().stream().anyMatch(QueueOffer::hasRoutedProducers);
+    }
+
+    /** Empty if the keys are where they belong, or as near to that as they can get without the {@link #awaited} groups. */
+    public Optional<SlotMove> next(long nowMillis) {
+        List<String> lost = current.owners().stream().filter(this::isLost).toList();
+        return target().flatMap(target -> awaited().isEmpty() ? Optional.of(stepTo(target)) : confined())
+                .map(to -> new SlotMove(origin(), to.after(current, nowMillis), waitsForRoutes(), lost))
+                .filter(move -> move.participants().stream().allMatch(name -> takesPart(name) || lost.contains(name)));
+    }
+
+    /**
+     * While old routes are in use, a queue gets old and new messages mixed, so two queues that exchange keys would wait for each
+     * other for ever. The keys therefore gather in one queue first. That works whatever formula a producer has.
+     */
+    private Slots stepTo(Slots target) {
+        List<Slots.Place> before = current.places();
+        List<Slots.Place> after = target.places();
+        if (!waitsForRoutes() || before.size() == 1 || after.size() == 1 || before.equals(after)) {
+            return target;
+        }
+        return Slots.of(Map.of(Collections.min(target.owners(), leadersFirst(current)), 1), target.unified());
+    }
+
+    /** Even shares need all groups. Meanwhile, only the slots of closed queues move. */
+    private Optional<Slots> confined() {
+        Map<String, Integer> queues = queues();
+        Set<String> heirs = queues.keySet().stream().filter(this::takesPart).collect(Collectors.toSet());
+        return heirs.isEmpty()
+                ? Optional.empty()
+                : Optional.of(SlotPlans.confine(current, queues, heirs))
+                        .filter(slots -> !slots.places().equals(current.places()));
+    }
+
+    /** The present slots, with the queues that producers use. Go's client and Apache's proxy ignore slots that are not plain. */
+    private Slots origin() {
+        Map<String, Integer> used = new TreeMap<>();
+        brokers()
+                .forEach(broker -> used.put(
+                        broker,
+                        Math.max(
+                                current.queuesUsedOn(broker),
+                                !current.isPlain() && takesPart(broker) ? routed(route, broker) : 0)));
+        used.values().removeIf(count -> count == 0);
+        return new Slots(current.version(), current.unified(), current.runs(), used);
+    }
+
+    /** Whether the sends of some keys fail although other queues are writable, and the masters cannot call each other to move them. */
+    public boolean isStranded() {
+        List<String> live = brokers()
+                .filter(broker ->
+                        hasMaster(route, broker) && !route.reservedQueues().containsKey(broker))
+                .toList();
+        return live.stream().anyMatch(broker -> routed(route, broker) < current.queuesUsedOn(broker))
+                && live.stream().anyMatch(broker -> routed(route, broker) > 0)
+                && live.stream()
+                        .filter(broker -> routed(route, broker) > 0 || current.queuesUsedOn(broker) > 0)
+                        .anyMatch(broker -> !offers.containsKey(broker));
+    }
+}
