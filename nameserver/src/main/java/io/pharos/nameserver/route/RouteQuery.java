@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the client's zone if it wants only brokers in that zone, otherwise null; never blank
  * @param network the network whose addresses the client needs; null for the servers' own
  * @param followsSlots whether the client learns the queues of keys from the brokers. Other clients get only the queues with slots
- *     as writable ones. Not part of the public API.
+ *     as writable ones.
  */
 public record RouteQuery(
         String topic,

@@ -47,12 +47,12 @@ class ExtensionRequestsTest {
                         new WatchRoutes(true, true, "z", BODY),
                         31_010,
                         "WATCH_ROUTES",
-                        "{acceptStandardJsonOnly=true, __ZONE_MODE=true, __ZONE_NAME=z}"),
+                        "{acceptStandardJsonOnly=true, __ZONE_MODE=true, __ZONE_NAME=z, pharosFollowsSlots=true}"),
                 Arguments.of(
                         new WatchRoutes(false, false, null, BODY),
                         31_010,
                         "WATCH_ROUTES",
-                        "{acceptStandardJsonOnly=false, __ZONE_MODE=false}"),
+                        "{acceptStandardJsonOnly=false, __ZONE_MODE=false, pharosFollowsSlots=true}"),
                 Arguments.of(new UnwatchRoutes(BODY), 31_011, "UNWATCH_ROUTES", "{}"),
                 Arguments.of(new RouteChanged(BODY), 31_012, "ROUTE_CHANGED", "{}"));
     }

@@ -1,7 +1,7 @@
 package io.pharos.protocol.internal.order;
 
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
-import io.pharos.protocol.internal.roster.KeyLayout;
+import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
 import java.util.Collections;
@@ -39,7 +39,8 @@ public record WantedSlots(
         return hasMaster(route, broker)
                 ? route.queues().stream()
                         .filter(queues -> queues.brokerName().equals(broker))
-                        .mapToInt(KeyLayout::writable)
+                        .filter(queues -> (queues.permission() & Permission.WRITE) != 0)
+                        .mapToInt(queues -> Math.max(0, queues.writeQueues()))
                         .sum()
                 : 0;
     }
