@@ -574,11 +574,12 @@ class CatalogTest {
 
     @Test
     void refusedCommandLocksNobodyOutAndLeavesAnEarlierNote() throws Exception {
+        ok("acl grant shop Get Topic:orders");
         stopGroup("b");
         ok("acl revoke shop Topic:orders");
         String notes = output("kv list PHAROS_CHANGED_b");
         cluster.fails("user update admin --disable" + credentials);
-        cluster.fails("acl grant shop Pub Topic:orders --from nowhere -y" + credentials);
+        cluster.expect(2, "acl grant shop Pub Topic:orders --from nowhere -y" + credentials);
         assertThat(output("kv list PHAROS_CHANGED_b")).isEqualTo(notes);
         stopGroup("a");
 
