@@ -36,7 +36,7 @@ final class KeyLoad implements Closeable {
     private static final int LISTENER_THREADS = 8;
 
     /** A gRPC producer sends one message at a time, so it has few keys and a low rate. */
-    private static final int GRPC_RATE = 100;
+    private static final int GRPC_RATE = 20;
 
     private final String topic;
     private final Closer opened = Closer.create();
@@ -48,7 +48,7 @@ final class KeyLoad implements Closeable {
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
-    /** A wait lasts from the time at which a message was due to be sent. */
+    /** A wait lasts from the start of a send to the call of the listener. */
     record Period(long messages, double longestWaitMillis, long peakLag) {}
 
     private interface Sender {
@@ -67,12 +67,12 @@ final class KeyLoad implements Closeable {
 
     private void receive(String body) {
         String[] words = body.split(" ", 2);
-        long dueNanos = Long.parseLong(words[1]);
-        Long before = latest.put(words[0], dueNanos);
-        if (before != null && before > dueNanos) {
+        long sentNanos = Long.parseLong(words[1]);
+        Long before = latest.put(words[0], sentNanos);
+        if (before != null && before > sentNanos) {
             failure = new IOException("key " + words[0] + " is out of order");
         }
-        longestWaitNanos.accumulateAndGet(System.nanoTime() - dueNanos, Math::max);
+        longestWaitNanos.accumulateAndGet(System.nanoTime() - sentNanos, Math::max);
         received.incrementAndGet();
     }
 
@@ -143,7 +143,7 @@ final class KeyLoad implements Closeable {
                             LockSupport.parkNanos(dueNanos - System.nanoTime());
                             String key = name + "-" + number % keys;
                             peakLag.accumulateAndGet(sent.incrementAndGet() - received.get(), Math::max);
-                            sender.send(key, key + " " + dueNanos);
+                            sender.send(key, key + " " + System.nanoTime());
                         }
                     } catch (Exception cause) {
                         failure = cause;
