@@ -125,7 +125,8 @@ public final class MoveBenchmark extends Benchmark {
                 during.longestWaitMillis(),
                 "longest wait before the move, ms",
                 before.longestWaitMillis(),
-                "messages/s", during.messages() / (nanos.get() / 1e9 + time.toSeconds()),
+                "messages/s",
+                during.messages() / (nanos.get() / 1e9 + time.toSeconds()),
                 "peak lag, messages",
                 (double) during.peakLag());
     }
