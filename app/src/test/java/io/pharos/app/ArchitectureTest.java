@@ -153,6 +153,7 @@ class ArchitectureTest {
                         "ClusterView",
                         "Members",
                         "MirrorSearch",
+                        "TopicSlots",
                         "RestoreGuards");
     }
 
