@@ -6,7 +6,9 @@ import io.pharos.app.internal.cli.Environment;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Runs the command {@code pharos} in this JVM, for tests in all packages. Arguments are separated by single spaces. */
@@ -25,9 +27,14 @@ public final class Cli {
 
     /** Runs a line against these name servers, with {@link #TIMEOUT}. */
     public static Result run(String namesrvAddr, String line) {
+        return run(namesrvAddr, List.of(line.split(" ", -1)));
+    }
+
+    /** The same with words that may contain spaces. */
+    public static Result run(String namesrvAddr, List<String> words) {
         return run(
                 new Environment(Map.of("NAMESRV_ADDR", namesrvAddr), InputStream.nullInputStream(), false, false),
-                line + TIMEOUT);
+                Stream.concat(words.stream(), Stream.of(TIMEOUT.strip().split(" "))).toArray(String[]::new));
     }
 
     /** The same, and asserts the exit code. */
@@ -38,9 +45,13 @@ public final class Cli {
     }
 
     public static Result run(Environment environment, String line) {
+        return run(environment, line.split(" ", -1));
+    }
+
+    private static Result run(Environment environment, String[] words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code = run(environment, new PrintWriter(out, true), new PrintWriter(err, true), line.split(" ", -1));
+        int code = run(environment, new PrintWriter(out, true), new PrintWriter(err, true), words);
         return new Result(code, out.toString().replaceAll(" +", " "), err.toString());
     }
 

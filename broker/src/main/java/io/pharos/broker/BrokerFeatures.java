@@ -262,6 +262,8 @@ final class BrokerFeatures {
                         state.offsets.table(),
                         consumers.clients.registry(),
                         pops.service(),
+                        pops.consumers(),
+                        consumers.ordered,
                         lite.progress(),
                         consumers.progress.lag(),
                         state.letters.dropped(),

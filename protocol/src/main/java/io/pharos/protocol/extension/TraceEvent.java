@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One step in the life of a message, or its present state for a consumer group.
@@ -15,15 +16,21 @@ import java.util.stream.Stream;
  * @param millis since 1970; -1 for a present state, and if the time is unknown
  * @param group empty unless it concerns a consumer group
  * @param detail for people. It may contain text of clients
+ * @param waitsFor the id of a message that the group must finish first; null if there is none, and before Pharos 1.4
  */
 public record TraceEvent(
-        String messageId, Kind kind, @Field("timestamp") long millis, String group, String detail) {
+        String messageId, Kind kind, @Field("timestamp") long millis, String group, String detail, @Nullable String waitsFor) {
     public static final long NOW = -1;
 
     private static final JsonMapper JSON = JsonMapper.STRICT.with(
             Kind.class,
             json -> Kind.parse(String.valueOf(Json.text(json))),
             (kind, json) -> json.writeString(kind.text()));
+
+    /** An event that names no other message. */
+    public TraceEvent(String messageId, Kind kind, long millis, String group, String detail) {
+        this(messageId, kind, millis, group, detail, null);
+    }
 
     /** What happened. A reader treats a name that it does not know as {@link #UNKNOWN}. */
     public enum Kind {

@@ -73,15 +73,14 @@ public record LetterFilter(
                 && (to == null || !stored.isAfter(to))
                 && (topic == null || topic.equals(properties.get(MessageProperties.RETRY_TOPIC)))
                 && (tag == null || hasTag(tag, properties.getOrDefault(MessageProperties.TAGS, "")))
-                && (key == null || MessageFinder.hasKey(letter, key) || key.equals(properties.get("__SHARDINGKEY")))
+                && (key == null || MessageFinder.hasKeyOrOrderingKey(letter, key))
                 && (cause == null
                         || properties.getOrDefault("PHAROS_FAILURE_CAUSE", "").contains(cause));
     }
 
     private boolean hasTag(String wanted, String own) {
         return tagIsExpression
-                ? wanted.equals("*")
-                        || Subscription.toTags("", wanted, 0).tags().contains(own)
+                ? MessageFinder.isSelectedBy(wanted, own)
                 : wanted.equals(own);
     }
 }

@@ -11,10 +11,12 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.broker.QueryMessage;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.extension.FindWaitingMessages;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -52,6 +54,10 @@ public final class MessageFinder {
             return new TimeRange(
                     from == null ? 0 : from.toEpochMilli(), to == null ? Long.MAX_VALUE : to.toEpochMilli());
         }
+
+        boolean contains(long millis) {
+            return millis >= fromMillis && millis <= toMillis;
+        }
     }
 
     /** Accepts a unique key or an offset id. Contacts only registered brokers, never the address in an offset id. */
@@ -81,15 +87,38 @@ public final class MessageFinder {
         });
     }
 
+    /** The oldest messages with a key. If there is none, the newest with that ordering key. */
     public Partial<List<StoredMessage>> byKey(String topic, String key, TimeRange range, int limit) {
+        Partial<List<StoredMessage>> indexed = byIndexedKey(topic, key, range, limit);
+        if (!indexed.value().isEmpty() || !indexed.failures().isEmpty()) {
+            return indexed;
+        }
+        OrderingKeySearch.Result ordered = new OrderingKeySearch(client).newest(topic, key, range, limit);
+        if (ordered.gap() != null) {
+            client.warn(ordered.gap());
+        }
+        return new Partial<>(ordered.messages(), List.of());
+    }
+
+    /** The delayed, timed and half messages that still wait, have a key, and match a filter. */
+    Partial<List<StoredMessage>> waiting(String topic, String key, TimeRange range, MessageFilter filter) {
+        Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locateReadable(topic);
+        return client.gather(
+                        brokers.value().keySet(),
+                        broker -> waiting(broker, new FindWaitingMessages(topic, key, false))
+                                .filter(record -> range.contains(record.storeMillis()))
+                                .flatMap(record -> filter.select(broker.name(), record).stream())
+                                .toList())
+                .map(found -> found.values().stream().flatMap(List::stream).toList());
+    }
+
+    Partial<List<StoredMessage>> byIndexedKey(String topic, String key, TimeRange range, int limit) {
         requireText(key);
         OldestMessages found = new OldestMessages(limit);
         // The index has one-second resolution, and Apache RocketMQ compares only hashes.
         QueryMessage query = new QueryMessage(
                 topic, key, limit, Math.max(0, range.fromMillis() - 1000), range.toMillis(), "K", null, false);
-        Predicate<MessageRecord> matches = record -> hasKey(record, key)
-                && record.storeMillis() >= range.fromMillis()
-                && record.storeMillis() <= range.toMillis();
+        Predicate<MessageRecord> matches = record -> hasKey(record, key) && range.contains(record.storeMillis());
         return search(topic, found, (broker, config) -> {
             waiting(broker, new FindWaitingMessages(topic, key, false))
                     .filter(matches)
@@ -136,7 +165,7 @@ public final class MessageFinder {
         return search(new TopicAdmin(client).locateReadable(topic), found, search);
     }
 
-    /** As {@link #byKey} on known brokers, without the messages that wait. */
+    /** As {@link #byIndexedKey} on known brokers, without the messages that wait. */
     Partial<List<StoredMessage>> queued(
             Partial<Map<BrokerClient, TopicConfig>> brokers, String topic, String key, int limit) {
         OldestMessages found = new OldestMessages(limit);
@@ -192,6 +221,15 @@ public final class MessageFinder {
     static boolean hasKey(MessageRecord record, String key) {
         String keys = MessageProperties.get(record.properties(), MessageProperties.KEYS);
         return keys != null && List.of(keys.split(" ", -1)).contains(key);
+    }
+
+    static boolean hasKeyOrOrderingKey(MessageRecord record, String key) {
+        return hasKey(record, key) || key.equals(MessageProperties.get(record.properties(), PopMode.ORDERING_KEY));
+    }
+
+    /** Whether a subscription's expression, such as {@code a || b} or {@code *}, selects a tag. */
+    static boolean isSelectedBy(String expression, String tag) {
+        return expression.equals("*") || Subscription.toTags("", expression, 0).tags().contains(tag);
     }
 
     static void requireText(String idOrKey) {

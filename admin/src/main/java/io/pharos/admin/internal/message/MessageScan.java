@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,9 @@ public final class MessageScan {
             int scanned,
             long remaining) {}
 
+    /** The result of several steps. */
+    record Found(List<StoredMessage> messages, long scanned, long remaining) {}
+
     private record Entry(long storeMillis, long offset, int bytes, Optional<MessagePreview> match) {}
 
     public MessageScan(
@@ -61,8 +65,33 @@ public final class MessageScan {
         this.backward = backward;
     }
 
-    /** The first matches in the whole range, with their whole bodies. */
+    /** The first matches in the whole range, with their whole bodies. With a key, also those that still wait. */
     public Partial<List<StoredMessage>> find(int limit) {
+        Partial<Found> queued = findQueued(limit, Integer.MAX_VALUE);
+        Partial<List<StoredMessage>> waiting = waiting();
+        List<StoredMessage> all = Stream.concat(queued.value().messages.stream(), waiting.value().stream())
+                .sorted(byStoreTime())
+                .limit(limit)
+                .toList();
+        if (all.isEmpty()) {
+            filter.refuseSql();
+        }
+        return new Partial<>(all, queued.failures()).plus(waiting.failures());
+    }
+
+    private Comparator<StoredMessage> byStoreTime() {
+        Comparator<StoredMessage> forward = Comparator.comparing(StoredMessage::storeTime);
+        return backward ? forward.reversed() : forward;
+    }
+
+    private Partial<List<StoredMessage>> waiting() {
+        String key = filter.key();
+        return key == null || key.isBlank()
+                ? new Partial<>(List.of(), List.of())
+                : new MessageFinder(client).waiting(topic, key, range, filter);
+    }
+
+    Partial<Found> findQueued(int limit, int maxSteps) {
         if (limit < 1 || limit > MAX_LIMIT) {
             throw AdminException.invalid("the limit must be from 1 to " + MAX_LIMIT);
         }
@@ -73,8 +102,10 @@ public final class MessageScan {
         Partial<List<StoredMessage>> found = new Partial<>(new ArrayList<>(), List.of());
         Map<String, List<Long>> positions = Map.of();
         long bytes = 0;
-        for (long remaining = 1; remaining > 0 && found.value().size() < limit; ) {
-            Partial<Page> page = step(start, positions, limit - found.value().size());
+        long scanned = 0;
+        long remaining = 1;
+        for (int steps = 0; remaining > 0 && found.value().size() < limit && steps < maxSteps; steps++) {
+            Partial<Page> page = stepInQueues(start, positions, limit - found.value().size());
             for (MessagePreview preview : page.value().messages) {
                 bytes += preview.bodyBytes();
                 if (bytes > MAX_RESULT_BYTES && !found.value().isEmpty()) {
@@ -84,9 +115,10 @@ public final class MessageScan {
             }
             found = found.plus(page.failures());
             positions = page.value().next;
+            scanned += page.value().scanned;
             remaining = page.value().remaining;
         }
-        return found;
+        return new Partial<>(new Found(found.value(), scanned, remaining), found.failures());
     }
 
     private StoredMessage whole(MessagePreview preview) {
@@ -99,8 +131,28 @@ public final class MessageScan {
                 : part;
     }
 
-    /** A queue without a position begins at {@code start}, or without one at the end that the direction leads away from. */
+    /**
+     * A queue without a position begins at {@code start}, or without one at the end that the direction leads away from.
+     * The first step of a search by key also returns up to {@code limit} messages that still wait.
+     */
     public Partial<Page> step(@Nullable Instant start, Map<String, List<Long>> positions, int limit) {
+        Partial<Page> queued = stepInQueues(start, positions, limit);
+        Page page = queued.value();
+        Partial<List<StoredMessage>> waiting = positions.isEmpty() ? waiting() : new Partial<>(List.of(), List.of());
+        Stream<MessagePreview> added = waiting.value().stream()
+                .filter(message -> start == null || message.storeTime().isBefore(start) == backward)
+                .sorted(byStoreTime())
+                .limit(limit)
+                .map(MessagePreview::of);
+        List<MessagePreview> all = Stream.concat(added, page.messages.stream()).toList();
+        if (all.isEmpty() && page.remaining == 0) {
+            filter.refuseSql();
+        }
+        return new Partial<>(new Page(all, page.start, page.next, page.scanned, page.remaining), queued.failures())
+                .plus(waiting.failures());
+    }
+
+    private Partial<Page> stepInQueues(@Nullable Instant start, Map<String, List<Long>> positions, int limit) {
         Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locateReadable(topic);
         List<Source> sources = new ArrayList<>();
         brokers.value().forEach((broker, config) -> {
@@ -131,7 +183,7 @@ public final class MessageScan {
             Source source = heads.remove();
             Entry entry = source.buffer.removeFirst();
             source.position = backward ? entry.offset : entry.offset + 1;
-            if (entry.storeMillis >= range.fromMillis() && entry.storeMillis <= range.toMillis()) {
+            if (range.contains(entry.storeMillis)) {
                 entry.match.ifPresent(found::add);
             }
             scanned++;

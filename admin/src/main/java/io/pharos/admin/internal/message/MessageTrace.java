@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.message;
 
+import io.pharos.protocol.extension.TraceEvent;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,8 @@ public record MessageTrace(String id, List<Step> steps) {
      * @param event a {@link TraceEvent.Kind#text}
      * @param group null unless it concerns a consumer group
      * @param broker that knows it
+     * @param waitsFor the id of a message that the group must finish first
      */
     public record Step(
-            @Nullable Instant time, String event, @Nullable String group, String broker, String detail) {}
+            @Nullable Instant time, String event, @Nullable String group, String broker, String detail, @Nullable String waitsFor) {}
 }

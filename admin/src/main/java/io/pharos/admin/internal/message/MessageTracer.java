@@ -7,8 +7,8 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
-import io.pharos.protocol.extension.TraceEvent;
 import io.pharos.protocol.extension.TraceEvent.Kind;
+import io.pharos.protocol.extension.TraceEvent;
 import io.pharos.protocol.extension.TraceMessage;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.trace.TraceRecord;
@@ -58,7 +58,7 @@ public final class MessageTracer {
                             event.kind().text(),
                             event.group().isEmpty() ? null : event.group(),
                             broker,
-                            event.detail()));
+                            event.detail(), event.waitsFor()));
         }
 
         void unknown(String id, String broker, String detail) {
@@ -67,12 +67,32 @@ public final class MessageTracer {
     }
 
     /**
-     * Traces the messages with an id or key.
+     * Traces the messages with an id or key, or else with that ordering key.
      *
      * @param isId whether {@code key} is a message id or an offset id
      */
     public Partial<List<MessageTrace>> trace(String topic, String key, boolean isId) {
-        return isId ? TypedIds.search(key, id -> traceExactly(topic, id, true)) : traceExactly(topic, key, false);
+        return isId ? TypedIds.search(key, id -> traceExactly(topic, id, true)) : traceKey(topic, key);
+    }
+
+    private Partial<List<MessageTrace>> traceKey(String topic, String key) {
+        Partial<List<MessageTrace>> indexed = traceExactly(topic, key, false);
+        if (!indexed.failures().isEmpty() || indexed.value().stream().anyMatch(trace -> !trace.id().isEmpty())) {
+            return indexed;
+        }
+        Partial<List<MessageTrace>> all = new Partial<>(new ArrayList<>(), List.of());
+        OrderingKeySearch.Result ordered = new OrderingKeySearch(client).newest(topic, key, ALWAYS, MAX_MESSAGES);
+        for (String id : ordered.messages().stream().map(StoredMessage::id).distinct().toList()) {
+            Partial<List<MessageTrace>> one = traceExactly(topic, id, true);
+            one.value().stream().filter(trace -> !trace.id().isEmpty()).forEach(all.value()::add);
+            all = all.plus(one.failures());
+        }
+        all.value().addAll(indexed.value());
+        if (ordered.gap() != null) {
+            all.value().add(new MessageTrace(
+                    "", List.of(new MessageTrace.Step(null, Kind.UNKNOWN.text(), null, "", ordered.gap(), null))));
+        }
+        return all;
     }
 
     private Partial<List<MessageTrace>> traceExactly(String topic, String key, boolean isId) {
@@ -136,7 +156,7 @@ public final class MessageTracer {
     private void addStored(Collected all, TraceMessage request, Set<String> brokers) {
         Partial<List<StoredMessage>> found = request.isId()
                 ? finder.byId(request.topic(), request.key())
-                : finder.byKey(request.topic(), request.key(), ALWAYS, MAX_MESSAGES);
+                : finder.byIndexedKey(request.topic(), request.key(), ALWAYS, MAX_MESSAGES);
         all.failures.addAll(found.failures());
         for (StoredMessage message : found.value()) {
             if (brokers.contains(message.broker())) {

@@ -43,7 +43,7 @@ public final class MessageCommand extends CommandGroup {
         @Option(
                 names = {"-k", "--key"},
                 paramLabel = "KEY",
-                description = "One of the message's keys.")
+                description = "One of the message's keys, or its ordering key.")
         private @Nullable String key;
 
         @Option(
@@ -62,7 +62,7 @@ public final class MessageCommand extends CommandGroup {
         @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages. Default: 32.")
         private int limit = 32;
 
-        @Option(names = "--tag", paramLabel = "TAG", description = "Only messages with this tag.")
+        @Option(names = "--tag", paramLabel = "TAG", description = "Has this tag, or one of 'a || b'.")
         private @Nullable String tag;
 
         @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Only messages with this property.")
@@ -93,7 +93,13 @@ public final class MessageCommand extends CommandGroup {
                     MessageText.table(output(), messages, limit);
                 }
             });
-            return code == DONE && found.value().isEmpty() ? fail("no matching message in topic " + topic) : code;
+            if (code != DONE || !found.value().isEmpty()) {
+                return code;
+            }
+            return fail("no matching message in topic " + topic
+                    + (id == null && key == null
+                            ? "; to include delayed, timed and half messages that still wait, give --id or --key"
+                            : ""));
         }
 
         private Partial<List<StoredMessage>> find(MessageFinder finder) {

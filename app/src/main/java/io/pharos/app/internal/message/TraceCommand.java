@@ -23,7 +23,7 @@ final class TraceCommand extends ClientCommand {
     @Option(
             names = {"-k", "--key"},
             paramLabel = "KEY",
-            description = "One of the message's keys.")
+            description = "One of the message's keys, or its ordering key.")
     private @Nullable String key;
 
     @Option(
@@ -48,7 +48,7 @@ final class TraceCommand extends ClientCommand {
 
     private void print(MessageTrace trace) {
         if (trace.id().isEmpty()) {
-            trace.steps().forEach(step -> output().notice(step.broker() + ": " + step.detail()));
+            trace.steps().forEach(step -> output().notice((step.broker().isEmpty() ? "" : step.broker() + ": ") + step.detail()));
             return;
         }
         output().line("Message " + trace.id());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.app.Cli;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.client.PharosClient;
@@ -25,8 +26,10 @@ import io.pharos.protocol.extension.TraceEvent;
 import io.pharos.protocol.extension.TraceMessage;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageId;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -164,6 +167,86 @@ class MessageTraceTest {
     }
 
     @Test
+    void messageBehindItsKeyNamesTheOneThatBlocksIt() {
+        String topic = topic("blocked");
+        cluster.ok("group create keyed --attribute key.max.inflight=1");
+        List<String> ids = Stream.of("order-1", "order-1", "order-2")
+                .map(key -> producer.send(Message.of(topic, "x").withOrderingKey(key)).messageId())
+                .toList();
+        try (PopConsumer consumer = client.consumer("keyed")
+                .subscribe(topic)
+                .startFrom(StartPosition.EARLIEST)
+                .startPopping()) {
+            PoppedMessage first = consumer.receive(1, Duration.ofHours(1), TIMEOUT).get(0);
+
+            String waits = "now pending keyed a it waits for message " + ids.get(0) + " of its key order-1";
+            awaitTrace(topic, ids.get(1), waits, "delivery 1 is invisible until");
+            assertThat(cluster.ok("message trace blocked --key order-1"))
+                    .containsSubsequence("Message " + ids.get(0), "Message " + ids.get(1), waits)
+                    .doesNotContain(ids.get(2));
+            assertThat(cluster.ok("message trace blocked -o json --id " + ids.get(1)))
+                    .containsPattern("\"waitsFor\" ?: ?\"" + ids.get(0));
+            assertThat(trace(topic, ids.get(2))).doesNotContain("waits for", "no registered consumer");
+
+            consumer.ack(first);
+
+            assertThat(trace(topic, ids.get(1))).doesNotContain("waits for message", "no registered consumer");
+        }
+    }
+
+    @Test
+    void messageInAnOrderedQueueNamesTheFirstUnfinishedOne() {
+        String topic = topic("inline");
+        List<String> ids = Stream.of("first", "second")
+                .map(body -> producer.send(Message.of(topic, body)).messageId())
+                .toList();
+        CompletableFuture<Void> finish = new CompletableFuture<>();
+        try (var consumer = client.consumer("inline")
+                .subscribe(topic)
+                .startFrom(StartPosition.EARLIEST)
+                .listenInOrder(message -> finish.join())) {
+            try {
+                awaitTrace(topic, ids.get(1), "is consumed in order, so it waits for message " + ids.get(0));
+                assertThat(trace(topic, ids.get(0))).doesNotContain("waits for message");
+            } finally {
+                finish.complete(null);
+            }
+        }
+    }
+
+    @Test
+    void searchFindsWhatItsFilterMeansOrRefusesIt() {
+        String topic = topic("sought");
+        byte[] gbk = "\u8ba2\u5355 A-17".getBytes(Charset.forName("GBK"));
+        String id = producer.send(Message.of(topic, gbk).withTag("b").withProperty("shop", "it's").withOrderingKey("o-1"))
+                .messageId();
+        String other = producer.send(Message.of(topic, "other").withTag("c").withProperty("sql", "a=1 AND b=2"))
+                .messageId();
+
+        for (List<String> filter : List.of(
+                List.of("--tag", "a || b"),
+                List.of("--property", "shop=it's"),
+                List.of("--property", "shop = 'it''s'"),
+                List.of("--text", "A-17"),
+                List.of("--text", "\u8ba2\u5355"),
+                List.of("--key", "o-1"),
+                List.of("--key", "o-1", "--backward"))) {
+            assertThat(find(topic, filter).out()).as("%s", filter).contains(id).doesNotContain(other);
+        }
+        assertThat(find(topic, List.of("--tag", "*")).out()).contains(id, other);
+        assertThat(find(topic, List.of("--property", "sql=a=1 AND b=2")).out()).contains(other);
+        assertThat(find(topic, List.of("--property", "shop='x' OR shop='y'")).err()).contains("not as SQL");
+        assertThat(find(topic, List.of("--property", "price>=3")).err()).contains("not as SQL");
+        assertThat(cluster.fails("message find sought --key o-2")).contains("no matching message").doesNotContain("newest");
+    }
+
+    private static Cli.Result find(String topic, List<String> filter) {
+        List<String> words = new ArrayList<>(List.of("message", "find", topic));
+        words.addAll(filter);
+        return Cli.run(cluster.addresses(), words);
+    }
+
+    @Test
     void liteGroupHasTheStateOfItsName() {
         cluster.ok("topic create chats -q 1 --attribute message.type=LITE");
         cluster.ok("group create gateways --attribute lite.bind.topic=chats");
@@ -204,6 +287,9 @@ class MessageTraceTest {
         assertThat(cluster.ok("message find timed --key k"))
                 .contains("waiting - k later", "waiting - k level")
                 .containsOnlyOnce("soon");
+        assertThat(cluster.ok("message find timed --key k --backward")).contains("later", "level", "soon");
+        assertThat(cluster.ok("message find timed --key k --text later")).doesNotContain("level", "soon");
+        assertThat(cluster.fails("message find timed --text later")).contains("still wait, give --id or --key");
 
         producer.recall(Objects.requireNonNull(timer.recallHandle()));
 

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.base.Clock;
 import io.pharos.broker.pop.internal.GroupQueue;
 import io.pharos.broker.queue.internal.HeldKeys;
-import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.ExchangeSlots.StuckKey;
+import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.GetSlots;
-import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.order.Slots.Place;
+import io.pharos.protocol.internal.order.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -277,6 +277,11 @@ public final class Barriers {
     public Map<String, Long> countByGroup() {
         return waiting.keySet().stream()
                 .collect(Collectors.groupingBy(barrier -> barrier.queue.group(), Collectors.counting()));
+    }
+
+    /** Whether a group waits in a queue at a barrier before a message. */
+    public boolean isWaitingBefore(GroupQueue queue, long offset) {
+        return waiting.keySet().stream().anyMatch(barrier -> barrier.queue.equals(queue) && barrier.offset <= offset);
     }
 
     /** Whether a group waits in a queue, and has finished all before the barrier. */

@@ -73,7 +73,7 @@ public final class OrderedQueues extends WaitingQueues {
         return group.consumeMessageOrderly() || hasOrderPerKey(group.name()) || locksQueues(group.name());
     }
 
-    boolean locksQueues(String group) {
+    public boolean locksQueues(String group) {
         return locks.isAnyHeld(group);
     }
 

@@ -1,5 +1,6 @@
 package io.pharos.broker.pop.internal;
 
+import io.pharos.broker.queue.internal.HeldKeys;
 import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.protocol.internal.keys.PopMode;
@@ -78,6 +79,41 @@ public final class KeyReports {
                 : describe(new GetBlockedKeys(group, topic, null), false).keys().stream()
                         .filter(key -> key.waiting() > 0)
                         .findFirst();
+    }
+
+    /** The oldest unacknowledged message of a record's key, if the record waits for it. May wait for the disk. */
+    public Optional<GetBlockedKeys.Key> ahead(String group, String topic, MessageRecord record) {
+        PopMode mode = PopMode.of(context.rules().settingsOf(group));
+        String key = mode.hasKeys() ? MessageProperties.get(record.properties(), mode.keyProperty()) : null;
+        return key == null
+                ? Optional.empty()
+                : describe(new GetBlockedKeys(group, topic, key), false).keys().stream()
+                        .filter(first -> mode.maxInflight() == 1 || first.waiting() > 0)
+                        .findFirst();
+    }
+
+    /** The offset of a queue's first lease, if a record must wait for the whole queue rather than for a key; else -1. */
+    public long firstLeaseInOrder(GroupQueue name, MessageRecord record) {
+        PopQueue queue = context.state().find(name);
+        if (queue == null) {
+            return -1;
+        }
+        KeyIndex index = context.keys().find(name.groupTopic());
+        boolean inOrder = index == null
+                ? queue.isPoppedInOrder()
+                : index.rule.ordersQueues() && index.rule.textOf(record) == null;
+        long first = queue.nextLeased(0);
+        return inOrder && first < queue.position().cursor() ? first : -1;
+    }
+
+    /** Whether a record's key has moved here, and has unfinished messages elsewhere. */
+    public boolean isHeld(String group, MessageRecord record) {
+        HeldKeys held = context.source().heldKeys(group, record.topic());
+        String key = MessageProperties.get(
+                record.properties(), PopMode.of(context.rules().settingsOf(group)).keyProperty());
+        return held != null
+                && key != null
+                && held.contains(KeyRule.sharedHash(key), record.queueId(), record.queueOffset());
     }
 
     private final class Search {

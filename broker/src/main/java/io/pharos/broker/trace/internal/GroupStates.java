@@ -47,8 +47,20 @@ record GroupStates(Tracer.Sources sources) {
         }
     }
 
-    /** A present state. */
-    record State(Kind kind, String detail) {}
+    /**
+     * A present state.
+     *
+     * @param waitsFor the id of a message that must be finished first
+     */
+    record State(Kind kind, String detail, @Nullable String waitsFor) {
+        State(Kind kind, String detail) {
+            this(kind, detail, null);
+        }
+
+        State plus(String remark) {
+            return new State(kind, detail + "; " + remark, waitsFor);
+        }
+    }
 
     /** The groups that have an offset in a topic, subscribe to it now, or are bound to its lite topics. */
     SortedSet<String> groupsOf(String topic) {
@@ -74,13 +86,13 @@ record GroupStates(Tracer.Sources sources) {
             return new State(Kind.FILTERED_OUT, lane.reason());
         }
         State own = ofOwner(group, topic, record);
-        return lane == null ? own : new State(own.kind, own.detail + "; " + lane.reason());
+        return lane == null ? own : own.plus(lane.reason());
     }
 
     private State ofOwner(String group, String topic, MessageRecord record) {
         State state = byPosition(group, topic, record);
         return state.kind == Kind.PENDING && sources.paused().contains(group)
-                ? new State(Kind.PENDING, state.detail + "; the group is paused")
+                ? state.plus("the group is paused")
                 : state;
     }
 
@@ -96,14 +108,27 @@ record GroupStates(Tracer.Sources sources) {
         State position = position(group, record, online != null);
         if (!record.topic().equals(topic)) {
             // No filter applies to a retry.
-            return position;
+            return withObstacle(group, topic, record, position);
         }
         List<Member> subscribers = members.stream()
                 .filter(member -> member.subscriptions().containsKey(topic))
                 .toList();
         return position.kind == Kind.CONSUMED
                 ? passed(group, record, subscribers, position)
-                : notPassed(group, record, subscribers, position);
+                : withObstacle(group, topic, record, notPassed(group, record, subscribers, position));
+    }
+
+    private State withObstacle(String group, String topic, MessageRecord record, State state) {
+        PopStatus popped = popStatus(group, record);
+        if (state.kind == Kind.CONSUMED || state.kind == Kind.FILTERED_OUT || (popped != null && popped.visibleAt() >= 0)) {
+            return state;
+        }
+        return new Obstacles(sources)
+                .of(group, topic, record)
+                .map(obstacle -> state.kind == Kind.HELD
+                        ? new State(Kind.HELD, state.detail + "; " + obstacle.text(), obstacle.messageId())
+                        : new State(Kind.PENDING, obstacle.text(), obstacle.messageId()))
+                .orElse(state);
     }
 
     State ofDeadLetter(MessageRecord letter) {
@@ -253,10 +278,13 @@ record GroupStates(Tracer.Sources sources) {
                     ? new State(Kind.PENDING, "it is in " + topic)
                     : new State(Kind.UNKNOWN, "the group has no offset in its queue yet");
         }
+        boolean hasConsumer = isOnline
+                || sources.popConsumers().hasOpen(group)
+                || sources.pops().hasPops(group, topic);
         return new State(
                 Kind.PENDING,
                 "the group is at offset " + committed + " of " + topic
-                        + (isOnline ? "" : ", and has no registered consumer"));
+                        + (hasConsumer ? "" : ", and has no registered consumer"));
     }
 
     private Match match(Subscription subscription, MessageRecord record) {

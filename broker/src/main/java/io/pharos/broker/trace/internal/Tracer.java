@@ -7,7 +7,9 @@ import io.pharos.broker.lane.internal.LaneTraces;
 import io.pharos.broker.lite.internal.LiteProgress;
 import io.pharos.broker.offset.Offsets;
 import io.pharos.broker.offset.internal.GroupLag;
+import io.pharos.broker.order.internal.OrderedQueues;
 import io.pharos.broker.owed.internal.OwedMessages;
+import io.pharos.broker.pop.internal.PopConsumers;
 import io.pharos.broker.pop.internal.PopService;
 import io.pharos.broker.queue.internal.PausedGroups;
 import io.pharos.broker.retry.internal.DroppedLetters;
@@ -50,6 +52,8 @@ public final class Tracer {
             Offsets offsets,
             Clients clients,
             PopService pops,
+            PopConsumers popConsumers,
+            OrderedQueues ordered,
             LiteProgress lite,
             GroupLag lag,
             DroppedLetters dropped,
