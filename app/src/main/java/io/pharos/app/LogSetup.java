@@ -13,6 +13,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sets up logging in code, because reading an XML file costs a noticeable part of the start. Found by Logback through
@@ -48,6 +49,14 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             root.addAppender(console);
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** The demo's listeners fail on purpose, and their stack traces would fill the terminal. */
+    static void hideListenerFailures() {
+        if (System.getenv("PHAROS_LOG_LEVEL") == null
+                && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            context.getLogger("io.pharos.client.consumer").setLevel(Level.ERROR);
+        }
     }
 
     static PatternLayout layout(LoggerContext context) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.config.BrokerKeys;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.server.config.ServerKeys;
@@ -38,9 +39,13 @@ import picocli.CommandLine.Spec;
 final class StandaloneCommand implements Callable<Integer> {
 
     private final IntConsumer exit;
+    private boolean isStopped;
 
     @Spec
     private @Nullable CommandSpec spec;
+
+    @Option(names = "--demo", description = "Runs a small shop with sample traffic, on a temporary store.")
+    private boolean isDemo;
 
     @Option(names = "--port", defaultValue = "9876", description = "Port of the name server; default ${DEFAULT-VALUE}.")
     private String port = "9876";
@@ -106,8 +111,21 @@ final class StandaloneCommand implements Callable<Integer> {
         console.validate(line);
         validateReplicas(line);
         ServerRun run = new ServerRun(line.getOut(), line.getErr(), exit);
-        Path directory =
-                (data == null ? defaultDirectory() : data).toAbsolutePath().normalize();
+        if (!isDemo) {
+            return serve(
+                    run,
+                    (data == null ? defaultDirectory() : data).toAbsolutePath().normalize(),
+                    null);
+        }
+        StandaloneDemo.validate(line, settings.keySet(), replicas);
+        settings = StandaloneDemo.withDefaults(settings);
+        try (StandaloneDemo demo = run.start("demo", StandaloneDemo::create)) {
+            return demo == null ? ServerRun.FAILED : serve(run, demo.directory(), demo);
+        }
+    }
+
+    /** Returns only if the startup fails. */
+    private int serve(ServerRun run, Path directory, @Nullable StandaloneDemo demo) throws InterruptedException {
         StandaloneConfig configs = new StandaloneConfig(configFile, flags(directory), directory, drill != null);
         BrokerConfig shared = run.configure(BrokerCommand.SERVER, () -> configs.broker(""));
         NameServerConfig config =
@@ -121,6 +139,13 @@ final class StandaloneCommand implements Callable<Integer> {
         if (replicas > 1) {
             return runReplicated(run, configs, requireNonNull(shared), config);
         }
+        return runSingle(run, configs, config, demo);
+    }
+
+    private int runSingle(
+            ServerRun run, StandaloneConfig configs, NameServerConfig config, @Nullable StandaloneDemo demo)
+            throws InterruptedException {
+        CommandLine line = VersionCommand.lineOf(spec);
         NameServer nameServer = run.start(NameServerCommand.SERVER, () -> NameServer.start(config, Clock.system()));
         if (nameServer == null) {
             return ServerRun.FAILED;
@@ -133,20 +158,42 @@ final class StandaloneCommand implements Callable<Integer> {
             nameServer.close();
             return ServerRun.FAILED;
         }
-        run.stopOnSignal(() -> {
-            console.stop();
-            int code = BrokerCommand.stop(broker, line);
-            nameServer.close();
-            return code;
-        });
+        run.stopOnSignal(() -> stop(broker, nameServer, demo));
         List<String> apis = List.of(
                 "  gRPC        " + StandaloneGrpc.open(broker, StandaloneGrpc.DEFAULT_PORT),
                 "  HTTP        " + StandaloneHttp.open(broker, StandaloneHttp.DEFAULT_PORT, console.wantedPort(line)));
         String booted = BrokerCommand.awaitBootMessage(broker);
         line.getOut().println(NameServerCommand.bootMessage(nameServer));
         line.getOut().println(booted);
-        printBanner(line.getOut(), address, nameServer, broker, apis, directory, console.start(address, config, line));
+        if (demo != null) {
+            String cluster = requireNonNull(brokerConfig).get(BrokerKeys.BROKER_CLUSTER_NAME);
+            if (run.start("demo", () -> demo.openShop(StandaloneConsole.connection(address, config), cluster))
+                    == null) {
+                stop(broker, nameServer, demo);
+                return ServerRun.FAILED;
+            }
+        }
+        Optional<String> consoleUrl = console.start(address, config, line);
+        printBanner(line.getOut(), address, nameServer, broker, apis, configs.directory(), consoleUrl);
         return run.awaitExit();
+    }
+
+    /** Only the first call has an effect. */
+    private synchronized int stop(Broker broker, NameServer nameServer, @Nullable StandaloneDemo demo) {
+        if (isStopped) {
+            return 0;
+        }
+        isStopped = true;
+        if (demo != null) {
+            demo.closeShop();
+        }
+        console.stop();
+        int code = BrokerCommand.stop(broker, VersionCommand.lineOf(spec));
+        nameServer.close();
+        if (demo != null) {
+            demo.close();
+        }
+        return code;
     }
 
     /** Otherwise the error would name the metrics port, which a server opens first. Returns the port. */
@@ -225,7 +272,7 @@ final class StandaloneCommand implements Callable<Integer> {
         return flags;
     }
 
-    private static void printBanner(
+    private void printBanner(
             PrintWriter out,
             String address,
             NameServer nameServer,
@@ -244,9 +291,13 @@ final class StandaloneCommand implements Callable<Integer> {
         out.println("data          " + directory);
         out.println();
         out.println("RocketMQ clients connect to the name server at " + address + ".");
-        out.println("Send and read a message in another terminal (in a checkout, use ./pharos):");
-        out.println("  pharos produce Hello \"first light\" -n " + address);
-        out.println("  pharos consume Hello --count 1 -n " + address);
+        if (isDemo) {
+            StandaloneDemo.printTour(out, address);
+        } else {
+            out.println("Send and read a message in another terminal (in a checkout, use ./pharos):");
+            out.println("  pharos produce Hello \"first light\" -n " + address);
+            out.println("  pharos consume Hello --count 1 -n " + address);
+        }
         out.println("Ctrl-C stops.");
     }
 }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.app.fixture.ServerProcess;
@@ -15,6 +16,8 @@ import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
 import io.pharos.console.internal.Console;
 import io.pharos.console.internal.ConsoleConfig;
+import io.pharos.console.internal.demo.DemoShop;
+import io.pharos.remoting.TlsClientConfig;
 import io.pharos.remoting.internal.TlsFiles;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestCertificate;
@@ -35,6 +38,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
@@ -54,14 +60,53 @@ class ConsoleCommandTest {
     private Path directory;
 
     @Test
-    void standaloneMovesItsConsoleWhenThePortIsTaken() throws Exception {
+    void demoMovesItsConsoleShowsALateOrderAndLeavesNoData() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String log =
-                    serveAndQuery("standalone --port 0 --broker-port " + TestPorts.reserve() + " --data " + directory
-                            + " --set mappedFileSizeCommitLog=1048576 --set metricsPort=-1 --set nameserver.metricsPort=-1"
-                            + " --set tls.server.mode=enforcing --console-listen " + taken.getLocalPort());
+            String log = serveAndQuery(
+                    "standalone --demo --port 0 --broker-port " + TestPorts.reserve()
+                            + " --set brokerName=broker-a --set metricsPort=-1 --set nameserver.metricsPort=-1"
+                            + " --set tls.server.mode=enforcing --console-listen " + taken.getLocalPort(),
+                    this::followTheTour);
 
-            assertThat(log).contains("console port " + taken.getLocalPort() + " is not available");
+            assertThat(log)
+                    .contains("console port " + taken.getLocalPort() + " is not available")
+                    .doesNotContain("listener failed");
+            assertThat(Path.of(printed("data", log))).doesNotExist();
+        }
+    }
+
+    private void followTheTour(String banner) {
+        assertThat(Path.of(printed("data", banner))).isNotEmptyDirectory();
+        Map<String, String> expected = Map.of(
+                "why order-1004 is late", "order-1004",
+                "dead letters", "order-1002",
+                "a slow group", "shop-orders",
+                "retries, and a canary", "billing-canary .* open");
+        List<MatchResult> tour = Pattern.compile("(?m)^  pharos (.*?) +# (.*)")
+                .matcher(banner)
+                .results()
+                .toList();
+        assertThat(tour).hasSameSizeAs(expected.keySet());
+        for (MatchResult step : tour) {
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+                output.getBuffer().setLength(0);
+                assertThat(run("", step.group(1) + " --tls-insecure"))
+                        .as("%s", output)
+                        .isZero();
+                assertThat(output.toString()).containsPattern(expected.get(step.group(2)));
+            });
+        }
+        try (PharosAdmin admin = PharosAdmin.builder(printed("name server", banner))
+                .tls(TlsClientConfig.trustingAnybody())
+                .connect()) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(admin.groups().blockedKeys(DemoShop.SHIPPING))
+                            .anyMatch(key -> key.key().equals(DemoShop.LATE_ORDER) && key.waiting() == 1));
+            assertThat(admin.groups()
+                            .deadLetters(DemoShop.SHIPPING)
+                            .withCause("42 kg")
+                            .list(1))
+                    .hasSize(1);
         }
     }
 
@@ -70,7 +115,7 @@ class ConsoleCommandTest {
         try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
             cluster.startBroker("broker-a");
 
-            assertThat(serveAndQuery("console --listen 0 -n " + cluster.addresses()))
+            assertThat(serveAndQuery("console --listen 0 -n " + cluster.addresses(), log -> {}))
                     .doesNotContain("WARN", "Javalin");
         }
     }
@@ -118,6 +163,9 @@ class ConsoleCommandTest {
         "console --listen 0 --https-cert missing --https-key missing, 1, the certificate for HTTPS cannot be used",
         "console --host http://a, 2, must be a DNS name",
         "console add-user ann --users missing, 2, at least 8 characters",
+        "standalone --demo --data mine, 1, leave out --data",
+        "standalone --demo -c broker.conf --replicas 3, 1, leave out --configFile and --replicas",
+        "standalone --demo --set storePathCommitLog=mine, 1, leave out --set storePathCommitLog",
         "standalone --console-listen x, 1, must be PORT or ADDRESS:PORT"
     })
     void badOptionsNameTheCause(String line, int code, String cause) {
@@ -146,26 +194,33 @@ class ConsoleCommandTest {
     }
 
     /** Runs a command in its own process until the console at the printed URL reports the broker. Returns its output. */
-    private String serveAndQuery(String line) throws Exception {
+    private String serveAndQuery(String line, Consumer<String> whileRunning) throws Exception {
         Path log = directory.resolve("output.log");
         Process process = ServerProcess.startLogged(log, Main.class.getName(), line.split(" ", -1));
         try {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(Files.readString(log)).contains("Ctrl-C stops."));
-            String url = Pattern.compile("(?m)^console +(\\S+)")
-                    .matcher(Files.readString(log))
-                    .results()
-                    .findFirst()
-                    .orElseThrow()
-                    .group(1);
+            String url = printed("console", Files.readString(log));
             await().atMost(TIMEOUT).untilAsserted(() -> {
                 try (InputStream in = URI.create(url + "/api/cluster").toURL().openStream()) {
                     assertThat(new String(in.readAllBytes(), UTF_8)).contains("\"broker-a\"", "\"failures\":[]");
                 }
             });
+            whileRunning.accept(Files.readString(log));
+            process.destroy();
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             return Files.readString(log);
         } finally {
             process.destroyForcibly().waitFor();
         }
+    }
+
+    private static String printed(String label, String banner) {
+        return Pattern.compile("(?m)^" + label + " +(\\S+)")
+                .matcher(banner)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
     }
 }

@@ -1,0 +1,111 @@
+package io.pharos.console.internal.demo;
+
+import io.pharos.admin.AdminBuilder;
+import io.pharos.admin.PharosAdmin;
+import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
+import io.pharos.client.ClientBuilder;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.producer.Producer;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * A small shop that takes two orders a second, and has the problems that the console helps to find. It keeps no state
+ * for an order, and every backlog is limited, so it can run for any time.
+ */
+public final class DemoShop implements AutoCloseable {
+    /** The events placed, paid and packed, with the order as their ordering key and search key. */
+    public static final String ORDERS = "shop-orders";
+
+    /** One message for each order. */
+    public static final String PAYMENTS = "shop-payments";
+
+    /** Reads {@link #ORDERS} in order per key. It always has a late order, and makes a dead letter every 10 s. */
+    public static final String SHIPPING = "shipping";
+
+    /** Reads {@link #ORDERS} too slowly, and catches up when it is two minutes behind. */
+    public static final String ANALYTICS = "analytics";
+
+    /** Reads {@link #PAYMENTS}. Some of them succeed only at their retry. */
+    public static final String BILLING = "billing";
+
+    /** A lane of {@link #BILLING}, with a fifth of its messages. */
+    public static final String CANARY = "billing-canary";
+
+    /** The first late order. From about 5 s after the start, its event packed waits five minutes for its event paid. */
+    public static final String LATE_ORDER = "order-" + Orders.FIRST_LATE;
+
+    private static final Duration ORDER_INTERVAL = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+    private static final Duration INVISIBLE_TIME = Duration.ofSeconds(30);
+    private static final int RETRIES = 30;
+    private static final int QUEUES = 4;
+
+    private final PharosClient client;
+    private final EventLoop checkout = new EventLoop("demo-shop");
+
+    private DemoShop(PharosClient client) {
+        this.client = client;
+    }
+
+    /**
+     * Creates the shop's topics and groups, and starts its producer and consumers.
+     *
+     * @throws io.pharos.admin.AdminFailure if a topic or group cannot be created
+     * @throws io.pharos.client.error.PharosException if a consumer cannot start
+     */
+    public static DemoShop start(AdminBuilder admin, ClientBuilder client, Clock clock) {
+        declare(admin);
+        DemoShop shop = new DemoShop(client.name("shop").connect());
+        try {
+            shop.open(clock);
+        } catch (RuntimeException failure) {
+            shop.close();
+            throw failure;
+        }
+        return shop;
+    }
+
+    private static void declare(AdminBuilder builder) {
+        try (PharosAdmin admin = builder.connect()) {
+            admin.topics().create(ORDERS, QUEUES);
+            admin.topics().create(PAYMENTS, QUEUES);
+            admin.groups().create(SHIPPING, RETRIES, Map.of("key.max.inflight", "1"));
+            admin.groups().create(ANALYTICS, RETRIES, Map.of());
+            admin.groups().create(BILLING, RETRIES, Map.of());
+            admin.groups().create(CANARY, RETRIES, Map.of("lane.of", BILLING, "lane.percent", "20"));
+        }
+    }
+
+    private void open(Clock clock) {
+        consumer(SHIPPING, ORDERS)
+                .usePop(INVISIBLE_TIME)
+                .deadLetterOn(IllegalArgumentException.class)
+                .listen(Services::ship);
+        consumer(ANALYTICS, ORDERS).threads(1).listen(new SlowReport(clock));
+        consumer(BILLING, PAYMENTS).listen(Services::charge);
+        consumer(CANARY, PAYMENTS).listen(Services::charge);
+        Producer producer =
+                client.producer().group("checkout").autoCreateTopics(false).start();
+        Orders orders = new Orders();
+        checkout.every(ORDER_INTERVAL, () -> orders.next().forEach(producer::send));
+    }
+
+    private ConsumerBuilder consumer(String group, String topic) {
+        return client.consumer(group)
+                .subscribe(topic)
+                .threads(2)
+                .maxRetries(RETRIES)
+                .retryDelay(RETRY_DELAY)
+                .recordFailureCause();
+    }
+
+    /** Stops the producer and the consumers. The topics and groups stay. */
+    @Override
+    public void close() {
+        checkout.close();
+        client.close();
+    }
+}
