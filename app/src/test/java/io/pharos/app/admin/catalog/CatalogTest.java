@@ -802,6 +802,34 @@ class CatalogTest {
     }
 
     @Test
+    void slaveThatTakesOverKeepsWhatItsMasterAcceptedWithoutTheDeletion() throws Exception {
+        String[] role = {"brokerName=b", "brokerId=1", "brokerRole=SLAVE"};
+        ok("topic create idle -q 1");
+        List<String> topics = List.of("orders", "idle");
+        topics.forEach(topic -> Messages.send(b, topic, "deleted"));
+        BrokerClient slave = startGroup("slave", role);
+        await().ignoreExceptions().until(() -> Messages.read(slave, "idle", 0).size() == 1);
+        stopGroup("slave");
+        stopGroup("b");
+        topics.forEach(topic -> ok("topic delete " + topic + " -y --keep-rights", "topic create " + topic + " -q 1"));
+        topics.forEach(topic -> ok("kv delete PHAROS_CHANGED_b TOPIC:" + topic + " -y"));
+        stopGroup("a");
+        startGroup("b");
+        startGroup("slave", role);
+        Messages.send(b, "orders", "acknowledged later");
+        await().ignoreExceptions().until(() -> Messages.read(slave, "orders", 0).size() == 2);
+        stopGroup("slave");
+        stopGroup("b");
+
+        startGroup("a");
+        launch("slave", "brokerName=b");
+
+        await().untilAsserted(() -> assertThat(output("broker resolve b"))
+                .contains("topic orders", "--keep keeps its 2 messages")
+                .doesNotContain("idle"));
+    }
+
+    @Test
     void namesThatAreRecreatedByApplyAndByAnApplicationNeedNobody() throws Exception {
         Messages.send(b, "orders", "deleted");
         b.commit("billing", "orders", 0, 1);

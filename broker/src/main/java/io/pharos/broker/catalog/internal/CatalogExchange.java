@@ -48,6 +48,7 @@ final class CatalogExchange {
     private final ChangeNotes notes;
     private final EarlierRecords records;
     private final ServedNames served;
+    private final CopiedMessages copied;
     private final RemovalCheck removals;
     private final RemovedSources removed;
 
@@ -95,6 +96,7 @@ final class CatalogExchange {
         notes = new ChangeNotes(sources.self(), recorder);
         records = new EarlierRecords(directory, peers, recorder, tables);
         served = new ServedNames(sources.storeDirectory());
+        copied = new CopiedMessages(sources, tables, served);
         removals = new RemovalCheck(sources.self(), served, notes);
         backlog = new Backlog(sources.self(), recorder, this::wasServedSince);
         removed = new RemovedSources(sources.self(), recorder, backlog);
@@ -158,6 +160,7 @@ final class CatalogExchange {
 
     /** Stores the names that were served since the last round. Thread-safe. */
     void collectServed() {
+        copied.collect();
         served.collect(key -> tables.read(key) != null, notes.subjects());
     }
 
@@ -327,6 +330,8 @@ final class CatalogExchange {
         List<Entry> removing = backlog.entries()
                 .filter(entry -> backlog.removalsOf(entry).findAny().isPresent())
                 .toList();
+        Set<Key> removedNames = removing.stream().map(Entry::key).collect(Collectors.toSet());
+        copied.awaitRemovalOf(removedNames);
         boolean hadContact = served.contacts().stream().anyMatch(name -> !name.equals(ServedNames.NAME_SERVERS));
         removing.stream()
                 .filter(entry -> hadContact && backlog.deletes(entry) && removals.wasSkipped(entry))
@@ -346,11 +351,7 @@ final class CatalogExchange {
         if (listing.hasAll()) {
             contacts.add(ServedNames.NAME_SERVERS);
         }
-        served.compared(
-                contacts,
-                areAll,
-                notes.subjects(),
-                removing.stream().map(Entry::key).collect(Collectors.toSet()));
+        served.compared(contacts, areAll, notes.subjects(), removedNames);
     }
 
     private void catchUp(Map<String, String> reached, boolean areAll) {
