@@ -34,6 +34,7 @@ public final class ReadThrottle {
     private static final long MAX_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long MAX_HOLD_MILLIS = 15_000;
     private static final int MAX_WAITING = 20_000;
+    private static final int MAX_GROUP_CHARS = 255;
 
     private final Throttling shared;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -46,6 +47,7 @@ public final class ReadThrottle {
      * @param timeout makes the response to a read that was not served, from the reason
      */
     private record Read(
+            String group,
             String topic,
             Exchange exchange,
             Supplier<CompletionStage<Reply>> handler,
@@ -61,6 +63,7 @@ public final class ReadThrottle {
     public CompletionStage<Reply> pull(PullMessage pull, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         long holdMillis = pull.has(PullMessage.SUSPEND) ? pull.suspendMillis() : 0;
         return admit(new Read(
+                pull.consumerGroup(),
                 pull.topic(),
                 exchange,
                 handler,
@@ -71,15 +74,18 @@ public final class ReadThrottle {
 
     /** A pop that was not served looks like one that found no message. */
     public CompletionStage<Reply> pop(PopMessage pop, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
-        return admit(new Read(pop.topic(), exchange, handler, MAX_POP_DELAY_NANOS, pop.pollMillis(), reason -> {
-            var answer = new PopMessage.Answer(shared.clock().wallMillis(), pop.invisibleMillis(), 0, 0, null, null);
-            return new Reply(PopCodes.POLLING_TIMEOUT, reason, answer.toExt(), Command.NO_BODY);
-        }));
+        return admit(new Read(
+                pop.group(), pop.topic(), exchange, handler, MAX_POP_DELAY_NANOS, pop.pollMillis(), reason -> {
+                    var answer =
+                            new PopMessage.Answer(shared.clock().wallMillis(), pop.invisibleMillis(), 0, 0, null, null);
+                    return new Reply(PopCodes.POLLING_TIMEOUT, reason, answer.toExt(), Command.NO_BODY);
+                }));
     }
 
     /** As a pop from the parent topic. */
     public CompletionStage<Reply> pop(PopLiteMessage pop, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         return admit(new Read(
+                pop.group(),
                 pop.topic(),
                 exchange,
                 handler,
@@ -102,7 +108,7 @@ public final class ReadThrottle {
             return read.handler.get();
         }
         long now = shared.clock().monotonicNanos();
-        Usages.Debt debt = Usages.debt(usages, Direction.OUT, now);
+        Usages.Debt debt = Usages.readDebt(usages, read.group, now);
         if (debt == null) {
             return serve(read);
         }
@@ -123,9 +129,9 @@ public final class ReadThrottle {
             long bytes = reply.lent() == null
                     ? reply.body().remaining()
                     : reply.lent().bytes();
-            Usages.charge(
+            Usages.chargeRead(
                     usages(read),
-                    Direction.OUT,
+                    read.group,
                     MessageCount.of(parts),
                     bytes + MessageCount.savedBytes(parts),
                     shared.clock().monotonicNanos());
@@ -140,6 +146,9 @@ public final class ReadThrottle {
     }
 
     private void checkLater(Read read, Usages.Debt debt, long sinceNanos, CompletableFuture<Reply> reply) {
+        if (read.group.length() <= MAX_GROUP_CHARS) {
+            debt.usage().readShares().waits(read.group, shared.clock().monotonicNanos());
+        }
         long leftNanos = deadlineNanos(read, sinceNanos) - shared.clock().monotonicNanos();
         long nanos = Math.max(MIN_CHECK_NANOS, Math.min(MAX_CHECK_NANOS, Math.min(debt.nanos(), leftNanos)));
         var unused = shared.timer().schedule(Duration.ofNanos(nanos), () -> check(read, debt, sinceNanos, reply));
@@ -148,7 +157,7 @@ public final class ReadThrottle {
     /** Another read may have run up a new debt meanwhile, or the quota may have changed. */
     private void check(Read read, Usages.Debt cause, long sinceNanos, CompletableFuture<Reply> reply) {
         long now = shared.clock().monotonicNanos();
-        Usages.Debt debt = Usages.debt(usages(read), Direction.OUT, now);
+        Usages.Debt debt = Usages.readDebt(usages(read), read.group, now);
         boolean wanted =
                 read.exchange.connection().isOpen() && !shared.stopping().getAsBoolean();
         if (debt != null && wanted && now - deadlineNanos(read, sinceNanos) < 0) {

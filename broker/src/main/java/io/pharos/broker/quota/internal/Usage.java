@@ -24,6 +24,7 @@ final class Usage {
     private final String name;
     private final Map<Long, BooleanSupplier> connections = new ConcurrentHashMap<>();
     private final AtomicLong delayedBytes = new AtomicLong();
+    private final ReadShares readShares = new ReadShares();
     private volatile Map<Limit, Long> limits = Map.of();
     private volatile Map<Limit, TokenBucket> rates = Map.of();
     private volatile long version = -1;
@@ -43,6 +44,10 @@ final class Usage {
 
     AtomicLong delayedBytes() {
         return delayedBytes;
+    }
+
+    ReadShares readShares() {
+        return readShares;
     }
 
     /** Adopts the table's current limits. A rate that has changed starts without debt. */

@@ -82,6 +82,24 @@ public final class Usages {
         return longest;
     }
 
+    /** As {@link #debt}, for a read of a group, which may have to leave a reserve for other groups. */
+    static @Nullable Debt readDebt(List<Usage> usages, String group, long nowNanos) {
+        Debt longest = null;
+        for (Usage usage : usages) {
+            long earlier = nowNanos - usage.readShares().reserveNanos(group, nowNanos);
+            longest = longer(longest, usage, Limit.MESSAGES_OUT, earlier);
+            longest = longer(longest, usage, Limit.BYTES_OUT, earlier);
+        }
+        return longest;
+    }
+
+    static void chargeRead(List<Usage> usages, String group, long messages, long bytes, long nowNanos) {
+        charge(usages, Direction.OUT, messages, bytes, nowNanos);
+        for (Usage usage : usages) {
+            usage.readShares().add(group, usage.rate(Limit.MESSAGES_OUT) == null ? bytes : messages, nowNanos);
+        }
+    }
+
     private static @Nullable Debt longer(@Nullable Debt known, Usage usage, Limit limit, long nowNanos) {
         TokenBucket rate = usage.rate(limit);
         long nanos = rate == null ? 0 : rate.debtNanos(nowNanos);
