@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.transaction.CannotCreateTransactionException;
 
@@ -37,6 +38,9 @@ final class DatabaseOutage {
     /** PostgreSQL's read_only_sql_transaction, which a standby returns for each write. */
     private static final String READ_ONLY_TRANSACTION = "25006";
 
+    /** Connector/J's state for an illegal argument, which it also gives to a write on a read-only connection. */
+    private static final String ILLEGAL_ARGUMENT = "S1009";
+
     /** From PostgreSQL's list of error codes. Those of class 08 are standard. */
     private static final Set<String> OUTAGE_STATES = Set.of(
             "08001", // sqlclient_unable_to_establish_sqlconnection
@@ -58,6 +62,9 @@ final class DatabaseOutage {
             1205, Set.of("HY000", "40001"), // ER_LOCK_WAIT_TIMEOUT
             3032, Set.of("HY000"), // ER_SERVER_OFFLINE_MODE
             3572, Set.of("HY000")); // ER_LOCK_NOWAIT
+
+    /** Alibaba Cloud's RDS locks an instance that is full, migrating or expired. */
+    private static final Pattern CLOUD_LOCK = Pattern.compile("with the LOCK_(WRITE|READ)");
 
     /** Causes can form a cycle. */
     private static final int MAX_CAUSES = 32;
@@ -85,11 +92,16 @@ final class DatabaseOutage {
                 .toList();
     }
 
-    /** MySQL has this state only for a read-only transaction, and adds an error code. */
+    /**
+     * MySQL has PostgreSQL's state only for a read-only transaction, and adds an error code. Its driver makes a connection
+     * read-only when it fails over to another host.
+     */
     private static boolean mayBeStandby(Throwable cause) {
         return cause instanceof SQLException sql
-                && READ_ONLY_TRANSACTION.equals(sql.getSQLState())
-                && sql.getErrorCode() == 0;
+                && sql.getErrorCode() == 0
+                && (READ_ONLY_TRANSACTION.equals(sql.getSQLState())
+                        || (ILLEGAL_ARGUMENT.equals(sql.getSQLState())
+                                && String.valueOf(sql.getMessage()).startsWith("Connection is read-only")));
     }
 
     /** The listener's timeout may end before that of the pool. */
@@ -107,7 +119,9 @@ final class DatabaseOutage {
     /** Some codes have further meanings. A write in a read-only transaction has another code, and is a bug of the listener. */
     private static boolean isReadOnly(int code, String message) {
         return (code == OPTION_PREVENTS_STATEMENT || code == CANNOT_LOCK || READ_ONLY_MODES.contains(code))
-                && (message.contains("read-only") || message.contains("read only"));
+                && (message.contains("read-only")
+                        || message.contains("read only")
+                        || CLOUD_LOCK.matcher(message).find());
     }
 
     private static boolean isOutage(Throwable cause) {
