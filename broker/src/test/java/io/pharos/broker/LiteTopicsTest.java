@@ -15,9 +15,12 @@ import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.Membership;
+import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import io.pharos.protocol.internal.lite.LiteQuery;
@@ -69,6 +72,46 @@ class LiteTopicsTest {
             lite.ok(second, held);
             assertThat(lite.consume(second)).containsExactly("a2");
         }
+    }
+
+    @Test
+    void notificationOfALiteConsumerConcernsItsOwnNames() throws Exception {
+        try (BrokerRig rig = new BrokerRig()) {
+            LiteRig lite = new LiteRig(rig);
+            Broker broker = rig.broker(directory);
+            lite.ok(broker, LiteRig.parent(Map.of()));
+            lite.ok(broker, LiteRig.group());
+            lite.ok(broker, LiteRig.subscribe("a"));
+            lite.send(broker, "b0");
+            assertThat(lite.ok(broker, notification(0)).ext().get("hasMsg")).isEqualTo("false");
+
+            lite.send(broker, "a0");
+
+            assertThat(lite.ok(broker, notification(LONG)).ext().get("hasMsg")).isEqualTo("true");
+            assertThat(lite.consume(broker)).containsExactly("a0");
+        }
+    }
+
+    /** As Apache's proxy 5.5.1 sends it. */
+    private static Request notification(long pollMillis) {
+        return new Request() {
+            @Override
+            public RequestSpec<?> spec() {
+                return PopNotification.SPEC;
+            }
+
+            @Override
+            public ExtFields toExt() {
+                return ExtFields.builder()
+                        .put("consumerGroup", LiteRig.GROUP)
+                        .put("topic", LiteRig.TOPIC)
+                        .put("queueId", -1)
+                        .put("pollTime", pollMillis)
+                        .put("isLiteConsumer", true)
+                        .put("clientId", "client")
+                        .build();
+            }
+        };
     }
 
     @Test

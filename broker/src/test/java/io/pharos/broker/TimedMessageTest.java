@@ -190,6 +190,25 @@ class TimedMessageTest {
     }
 
     @Test
+    void alibabaCloudsDeliveryTimeCountsOnlyIfTheBrokerIsSetTo() throws Exception {
+        String inAnHour = "__STARTDELIVERTIME=" + (rig.now() + 3_600_000);
+        rig.send("as on Apache RocketMQ", inAnHour);
+        assertThat(rig.ask(new UpdateBrokerConfig(UTF_8.encode("timerStartDeliverTime=true")))
+                        .code())
+                .isZero();
+        rig.send("timed", inAnHour);
+        rig.send("past", "__STARTDELIVERTIME=" + (rig.now() - 1));
+        assertThat(rig.trySend(TOPIC, "bad", "__STARTDELIVERTIME=soon").remark())
+                .contains("whole number");
+        assertThat(rig.stat(PENDING)).isEqualTo(1);
+
+        rig.advance(Duration.ofHours(1).plusSeconds(1));
+
+        await().untilAsserted(
+                        () -> assertThat(rig.bodies(TOPIC)).containsExactly("as on Apache RocketMQ", "past", "timed"));
+    }
+
+    @Test
     void badTimersAreRefusedWithTheirReason() throws Exception {
         Map<String, String> reasons = Map.of(
                 "TIMER_DELAY_SEC=" + (YEAR.toSeconds() + 1),

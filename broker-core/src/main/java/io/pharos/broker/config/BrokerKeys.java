@@ -370,6 +370,11 @@ public final class BrokerKeys {
             flag("timerWheelEnable", true, Use.LIVE, "Accepts timed messages. Pending ones are delivered in any case.");
     public static final ConfigKey<Long> TIMER_MAX_DELAY_SEC = number(
             "timerMaxDelaySec", 259_200, 0, 31_622_400, Use.LIVE, "Longest delay of a timed message, in seconds.");
+    public static final ConfigKey<Boolean> TIMER_START_DELIVER_TIME = flag(
+            "timerStartDeliverTime",
+            false,
+            Use.LIVE,
+            "Treats Alibaba Cloud's property __STARTDELIVERTIME as a delivery time.");
     public static final ConfigKey<Boolean> TIMER_STOP_DEQUEUE =
             flag("timerStopDequeue", false, Use.LIVE, "Holds back timed messages that are due.");
     public static final ConfigKey<Boolean> RECALL_MESSAGE_ENABLE =

@@ -181,6 +181,7 @@ class BrokerConfigTest {
                         tieredS3VirtualHosted=false
                         tieredWindowSeconds=900
                         timerMaxDelaySec=259200
+                        timerStartDeliverTime=false
                         timerStopDequeue=false
                         timerWheelEnable=true
                         tls.client.authServer=false

@@ -2,6 +2,7 @@ package io.pharos.broker.message.internal;
 
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
@@ -40,6 +41,21 @@ public interface SendStage {
     @FunctionalInterface
     interface Next {
         CompletionStage<Reply> store(List<Message> messages);
+    }
+
+    /** A message with another queue and other properties, for {@link #admit}. */
+    static Message rewritten(Message message, int queueId, String properties) {
+        return new Message(
+                message.topic(),
+                queueId,
+                message.flag(),
+                message.sysFlag(),
+                message.bornMillis(),
+                message.bornHost(),
+                message.reconsumeTimes(),
+                message.preparedOffset(),
+                properties,
+                message.body());
     }
 
     default Position position() {

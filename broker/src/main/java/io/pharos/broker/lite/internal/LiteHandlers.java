@@ -11,6 +11,7 @@ import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopLiteMessage;
+import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.LentBody;
@@ -95,6 +96,22 @@ public final class LiteHandlers implements LiteReceipts {
                     Command.NO_BODY,
                     new LentBody(parts, popped::release));
         });
+    }
+
+    @Override
+    public CompletionStage<Boolean> awaitMessages(PopNotification request, String clientId, Exchange exchange) {
+        PopLiteMessage waiting = new PopLiteMessage(
+                LiteSubscription.checkedClientId(clientId),
+                request.group(),
+                request.topic(),
+                1,
+                1,
+                0,
+                request.pollMillis(),
+                request.bornMillis(),
+                null,
+                true);
+        return pop(waiting, exchange).thenApply(reply -> reply.code() == ResponseCode.SUCCESS);
     }
 
     /** The changes are made in turn. The first that fails ends the request. */

@@ -322,13 +322,18 @@ public final class PopHandlers {
         PopNotification request = NamedPop.isStateless(exchange.command().ext())
                 ? StatelessPops.adapt(sent, service.settingsOf(sent.group()))
                 : sent;
+        // Since Apache RocketMQ 5.5.1, a notification can wait for the lite topics of one client.
+        ExtFields header = exchange.command().ext();
+        String liteClient = Boolean.parseBoolean(header.get("isLiteConsumer")) ? header.get("clientId") : null;
         try {
-            return service.awaitMessages(
+            CompletionStage<Boolean> result = liteClient != null && !lite.all().isEmpty()
+                    ? lite.all().get(0).awaitMessages(request, liteClient, exchange)
+                    : service.awaitMessages(
                             request,
                             exchange.connection(),
                             watchRights(exchange, request.group(), request.topic()),
-                            () -> clientOf(request.group(), exchange))
-                    .thenApply(found -> Reply.ok(PopNotification.answer(found, false)));
+                            () -> clientOf(request.group(), exchange));
+            return result.thenApply(found -> Reply.ok(PopNotification.answer(found, false)));
         } catch (RequestFailed refusal) {
             if (refusal.code() != PopCodes.POLLING_FULL) {
                 throw refusal;

@@ -36,22 +36,9 @@ public final class PriorityStage implements SendStage {
         }
         if (isDeferred || properties.containsKey(ORDERING_KEY)) {
             properties.remove(Priorities.PROPERTY);
-            return with(message, message.queueId(), MessageProperties.format(properties));
+            return SendStage.rewritten(message, message.queueId(), MessageProperties.format(properties));
         }
-        return with(message, Math.min(priority, Math.max(1, topic.writeQueues()) - 1), message.properties());
-    }
-
-    private static Message with(Message message, int queueId, String properties) {
-        return new Message(
-                message.topic(),
-                queueId,
-                message.flag(),
-                message.sysFlag(),
-                message.bornMillis(),
-                message.bornHost(),
-                message.reconsumeTimes(),
-                message.preparedOffset(),
-                properties,
-                message.body());
+        return SendStage.rewritten(
+                message, Math.min(priority, Math.max(1, topic.writeQueues()) - 1), message.properties());
     }
 }

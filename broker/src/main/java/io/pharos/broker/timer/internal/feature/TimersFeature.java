@@ -52,6 +52,7 @@ public final class TimersFeature implements Feature {
     private final Scheduler timer;
     private final Clock clock;
     private final TimerMetrics metrics;
+    private final LiveConfig config;
     private final TimerTable pending;
     private final Timers timers;
     private final TimerDelivery delivery;
@@ -59,7 +60,7 @@ public final class TimersFeature implements Feature {
 
     public TimersFeature(
             FeatureContext context, StorageFeature storage, Topics topics, Executor lookups, Executor merging) {
-        LiveConfig config = context.config();
+        config = context.config();
         timer = context.timer();
         clock = context.clock();
         permission = config.permission();
@@ -92,6 +93,8 @@ public final class TimersFeature implements Feature {
         broker.state(pending);
         pending.jobs().forEach(broker::job);
         broker.sendStage(new TimerStage(timers, storage.store().settings().delays(), metrics, clock));
+        broker.sendStage(
+                new StartDeliverTimeStage(config, storage.store().settings().delays(), clock));
         broker.masterService(timers);
         broker.masterService(delivery);
         pending.onAdded(storage.scheduler().add("timers", delivery)::wakeAt);
