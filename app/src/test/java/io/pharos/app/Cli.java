@@ -34,7 +34,8 @@ public final class Cli {
     public static Result run(String namesrvAddr, List<String> words) {
         return run(
                 new Environment(Map.of("NAMESRV_ADDR", namesrvAddr), InputStream.nullInputStream(), false, false),
-                Stream.concat(words.stream(), Stream.of(TIMEOUT.strip().split(" "))).toArray(String[]::new));
+                Stream.concat(words.stream(), Stream.of(TIMEOUT.strip().split(" ")))
+                        .toArray(String[]::new));
     }
 
     /** The same, and asserts the exit code. */

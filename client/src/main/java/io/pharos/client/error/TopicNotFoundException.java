@@ -9,7 +9,7 @@ public final class TopicNotFoundException extends PharosException {
         super(
                 "topic [" + topic
                         + "] does not exist on any running broker; check the name, or create it with 'pharos topic create "
-                        + topic + "'",
+                        + topic + "'; if a broker is just starting, try again",
                 null);
     }
 }

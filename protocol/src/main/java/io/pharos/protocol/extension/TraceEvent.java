@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param waitsFor the id of a message that the group must finish first; null if there is none, and before Pharos 1.4
  */
 public record TraceEvent(
-        String messageId, Kind kind, @Field("timestamp") long millis, String group, String detail, @Nullable String waitsFor) {
+        String messageId,
+        Kind kind,
+        @Field("timestamp") long millis,
+        String group,
+        String detail,
+        @Nullable String waitsFor) {
     public static final long NOW = -1;
 
     private static final JsonMapper JSON = JsonMapper.STRICT.with(

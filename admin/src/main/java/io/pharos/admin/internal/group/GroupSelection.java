@@ -36,6 +36,11 @@ public record GroupSelection(Sort sort, @Nullable State state, long minLag, Dura
             }
             return group.findings() > 0 ? ATTENTION : group.members() > 0 ? ONLINE : OFFLINE;
         }
+
+        /** Scripts delete offline groups, so that state has none that is paused or needs attention. */
+        boolean includes(GroupAdmin.Summary group) {
+            return this == ONLINE ? group.members() > 0 : of(group) == this;
+        }
     }
 
     public List<GroupAdmin.Summary> apply(List<GroupAdmin.Summary> groups) {
@@ -46,7 +51,7 @@ public record GroupSelection(Sort sort, @Nullable State state, long minLag, Dura
             case STATE -> Comparator.comparing(State::of);
         };
         return groups.stream()
-                .filter(group -> (state == null || State.of(group) == state)
+                .filter(group -> (state == null || state.includes(group))
                         && lag(group) >= minLag
                         && age(group).compareTo(minAge) >= 0)
                 .sorted(order)

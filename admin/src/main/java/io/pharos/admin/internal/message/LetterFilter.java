@@ -79,8 +79,6 @@ public record LetterFilter(
     }
 
     private boolean hasTag(String wanted, String own) {
-        return tagIsExpression
-                ? MessageFinder.isSelectedBy(wanted, own)
-                : wanted.equals(own);
+        return tagIsExpression ? MessageFinder.isSelectedBy(wanted, own) : wanted.equals(own);
     }
 }

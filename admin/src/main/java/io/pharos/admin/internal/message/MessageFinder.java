@@ -229,7 +229,8 @@ public final class MessageFinder {
 
     /** Whether a subscription's expression, such as {@code a || b} or {@code *}, selects a tag. */
     static boolean isSelectedBy(String expression, String tag) {
-        return expression.equals("*") || Subscription.toTags("", expression, 0).tags().contains(tag);
+        return expression.equals("*")
+                || Subscription.toTags("", expression, 0).tags().contains(tag);
     }
 
     static void requireText(String idOrKey) {

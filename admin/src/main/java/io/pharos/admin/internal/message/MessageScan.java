@@ -105,7 +105,8 @@ public final class MessageScan {
         long scanned = 0;
         long remaining = 1;
         for (int steps = 0; remaining > 0 && found.value().size() < limit && steps < maxSteps; steps++) {
-            Partial<Page> page = stepInQueues(start, positions, limit - found.value().size());
+            Partial<Page> page =
+                    stepInQueues(start, positions, limit - found.value().size());
             for (MessagePreview preview : page.value().messages) {
                 bytes += preview.bodyBytes();
                 if (bytes > MAX_RESULT_BYTES && !found.value().isEmpty()) {

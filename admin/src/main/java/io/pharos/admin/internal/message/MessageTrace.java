@@ -23,5 +23,10 @@ public record MessageTrace(String id, List<Step> steps) {
      * @param waitsFor the id of a message that the group must finish first
      */
     public record Step(
-            @Nullable Instant time, String event, @Nullable String group, String broker, String detail, @Nullable String waitsFor) {}
+            @Nullable Instant time,
+            String event,
+            @Nullable String group,
+            String broker,
+            String detail,
+            @Nullable String waitsFor) {}
 }

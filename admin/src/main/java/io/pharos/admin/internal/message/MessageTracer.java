@@ -7,8 +7,8 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
-import io.pharos.protocol.extension.TraceEvent.Kind;
 import io.pharos.protocol.extension.TraceEvent;
+import io.pharos.protocol.extension.TraceEvent.Kind;
 import io.pharos.protocol.extension.TraceMessage;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.trace.TraceRecord;
@@ -58,7 +58,8 @@ public final class MessageTracer {
                             event.kind().text(),
                             event.group().isEmpty() ? null : event.group(),
                             broker,
-                            event.detail(), event.waitsFor()));
+                            event.detail(),
+                            event.waitsFor()));
         }
 
         void unknown(String id, String broker, String detail) {
@@ -77,20 +78,24 @@ public final class MessageTracer {
 
     private Partial<List<MessageTrace>> traceKey(String topic, String key) {
         Partial<List<MessageTrace>> indexed = traceExactly(topic, key, false);
-        if (!indexed.failures().isEmpty() || indexed.value().stream().anyMatch(trace -> !trace.id().isEmpty())) {
+        if (!indexed.failures().isEmpty()
+                || indexed.value().stream().anyMatch(trace -> !trace.id().isEmpty())) {
             return indexed;
         }
         Partial<List<MessageTrace>> all = new Partial<>(new ArrayList<>(), List.of());
         OrderingKeySearch.Result ordered = new OrderingKeySearch(client).newest(topic, key, ALWAYS, MAX_MESSAGES);
-        for (String id : ordered.messages().stream().map(StoredMessage::id).distinct().toList()) {
+        for (String id :
+                ordered.messages().stream().map(StoredMessage::id).distinct().toList()) {
             Partial<List<MessageTrace>> one = traceExactly(topic, id, true);
             one.value().stream().filter(trace -> !trace.id().isEmpty()).forEach(all.value()::add);
             all = all.plus(one.failures());
         }
         all.value().addAll(indexed.value());
         if (ordered.gap() != null) {
-            all.value().add(new MessageTrace(
-                    "", List.of(new MessageTrace.Step(null, Kind.UNKNOWN.text(), null, "", ordered.gap(), null))));
+            all.value()
+                    .add(new MessageTrace(
+                            "",
+                            List.of(new MessageTrace.Step(null, Kind.UNKNOWN.text(), null, "", ordered.gap(), null))));
         }
         return all;
     }

@@ -28,7 +28,10 @@ record OrderingKeySearch(AdminClient client) {
             List<StoredMessage> messages = new ArrayList<>(found.value().messages());
             Collections.reverse(messages);
             if (!found.failures().isEmpty()) {
-                return new Result(messages, "not all ordering keys were searched: " + found.failures().get(0).detail());
+                return new Result(
+                        messages,
+                        "not all ordering keys were searched: "
+                                + found.failures().get(0).detail());
             }
             return new Result(
                     messages,

@@ -42,7 +42,8 @@ final class PresentStates {
                                         step.group(),
                                         step.broker(),
                                         step.detail() + ", but a retry or dead letter on " + copy.broker()
-                                                + " may be its copy", null));
+                                                + " may be its copy",
+                                        null));
             }
         }
         return result;

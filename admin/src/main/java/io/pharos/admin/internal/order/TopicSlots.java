@@ -29,6 +29,7 @@ import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -408,12 +409,7 @@ final class TopicSlots {
     private void record(Slots target, Set<String> joining) {
         if (slots().version() == 0) {
             requireConfirmed();
-            warnOfLevel(joining);
-            try {
-                holders(joining).forEach(broker -> broker.call(new ReleaseSlots(topic, ReleaseSlots.ALL)));
-            } catch (AdminException refused) {
-                throw new OrderUnavailable(String.valueOf(refused.getMessage()));
-            }
+            raiseLevel(joining);
         }
         Slots from = slots();
         boolean waitsForRoutes =
@@ -433,16 +429,25 @@ final class TopicSlots {
                 .forEach(broker -> broker.call(MoveSlots.of(topic, move)));
     }
 
-    private void warnOfLevel(Set<String> joining) {
-        List<String> rising = holders(joining)
-                .filter(broker -> findings.raisedLevels.add(broker.name()))
-                .filter(broker -> requireNonNullElse(broker.runtime().featureLevel(), 0) < Slots.FEATURE_LEVEL)
-                .map(BrokerClient::name)
-                .toList();
-        if (!rising.isEmpty()) {
-            client.warn("placing the keys of topic " + topic + " raises the feature level of "
-                    + String.join(", ", rising) + " to " + Slots.FEATURE_LEVEL
-                    + ", so Pharos 1.2 can no longer run there; see docs/operations/upgrade.md");
+    /** Names only the brokers that have agreed. */
+    private void raiseLevel(Set<String> joining) {
+        List<String> raised = new ArrayList<>();
+        try {
+            for (BrokerClient broker : holders(joining).toList()) {
+                boolean rises = requireNonNullElse(broker.runtime().featureLevel(), 0) < Slots.FEATURE_LEVEL;
+                broker.call(new ReleaseSlots(topic, ReleaseSlots.ALL));
+                if (rises && findings.raisedLevels.add(broker.name())) {
+                    raised.add(broker.name());
+                }
+            }
+        } catch (AdminException refused) {
+            throw new OrderUnavailable(String.valueOf(refused.getMessage()));
+        } finally {
+            if (!raised.isEmpty()) {
+                client.warn("placing the keys of topic " + topic + " raises the feature level of "
+                        + String.join(", ", raised) + " to " + Slots.FEATURE_LEVEL
+                        + ", so Pharos 1.2 can no longer run there; see docs/operations/upgrade.md");
+            }
         }
     }
 

@@ -29,7 +29,11 @@ final class GroupPlanner {
     private record Update(YamlValue source, @Nullable GroupConfig existing, GroupConfig request, GroupConfig after) {
         String detail() {
             return Change.difference(
-                    existing == null ? Map.of() : GroupSettings.describe(existing), GroupSettings.describe(after));
+                            existing == null ? Map.of() : GroupSettings.describe(existing),
+                            GroupSettings.describe(after))
+                    + (after.retryMaxTimes() < 0 && (existing == null || existing.retryMaxTimes() >= 0)
+                            ? " (warning: with a negative maxRetries, each first failure makes a dead letter; the default is 16)"
+                            : "");
         }
     }
 

@@ -14,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -155,14 +156,23 @@ public abstract class ClientCommand implements Callable<Integer> {
         // The admin client describes a refused connection well enough.
         return admin == null || admin.nameServerFaults().stream().allMatch(NameServerFault.NO_CONNECTION::equals)
                 ? failure
-                : PortProbe.explain(admin).orElse(failure);
+                : probe(admin).orElse(failure);
+    }
+
+    private Optional<String> probe(AdminClient client) {
+        return PortProbe.explain(client)
+                .or(() -> connection().tls() != null
+                        ? Optional.empty()
+                        : PortProbe.findTlsServer(client)
+                                .map(address -> "the name server at " + address
+                                        + " has closed a connection without TLS, and accepts TLS; add --tls"));
     }
 
     /** As {@link #fail}, for a client that has reached no server. It does not tell why, so the name servers are asked again. */
     protected final int failUnavailable(String cause) {
         var unused =
                 admin().gather(admin().nameServers(), address -> admin().call(address, new GetBrokerClusterInfo()));
-        return fail(PortProbe.explain(admin()).orElse(cause));
+        return fail(probe(admin()).orElse(cause));
     }
 
     /** In {@code drain -n X status} the parent would consume the option, and the verb would use another cluster. */

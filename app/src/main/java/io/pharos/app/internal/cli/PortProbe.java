@@ -7,11 +7,16 @@ import io.pharos.admin.internal.rpc.NameServerFault;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out what listens at an address that a command has mistaken for a name server. */
@@ -22,6 +27,8 @@ final class PortProbe {
 
     /** An HTTP/2 server starts with a SETTINGS frame, whose type follows three bytes of length. */
     private static final Pattern HTTP2_SETTINGS = Pattern.compile("\\x00\\x00.\\x04\\x00", Pattern.DOTALL);
+
+    private static final int TLS_HANDSHAKE = 0x16;
 
     private static final String REMEDY = "; give a name server's address with -n; its default port is 9876";
 
@@ -46,14 +53,48 @@ final class PortProbe {
         return faults.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", findings) + REMEDY);
     }
 
-    /** Null if it may be a name server. */
-    private static @Nullable String identify(String address) {
+    /** The first name server that has closed a connection and speaks TLS. It requires TLS, if the connection had none. */
+    static Optional<String> findTlsServer(AdminClient client) {
+        List<NameServerFault> faults = client.nameServerFaults();
+        return IntStream.range(0, faults.size())
+                .filter(i -> faults.get(i) == NameServerFault.CLOSED)
+                .mapToObj(client.nameServers()::get)
+                .filter(PortProbe::speaksTls)
+                .findFirst();
+    }
+
+    /** Only the first byte of the response is read, so no certificate is trusted. */
+    private static boolean speaksTls(String address) {
+        try (Socket socket = connect(address)) {
+            SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+            engine.setUseClientMode(true);
+            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+            engine.wrap(ByteBuffer.allocate(0), hello);
+            socket.getOutputStream().write(hello.array(), 0, hello.position());
+            return socket.getInputStream().read() == TLS_HANDSHAKE;
+        } catch (IOException | GeneralSecurityException unknown) {
+            return false;
+        }
+    }
+
+    private static Socket connect(String address) throws IOException {
         int colon = address.lastIndexOf(':');
-        try (Socket socket = new Socket()) {
+        Socket socket = new Socket();
+        try {
             socket.connect(
                     new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
                     (int) TIMEOUT.toMillis());
             socket.setSoTimeout((int) TIMEOUT.toMillis());
+            return socket;
+        } catch (IOException failure) {
+            socket.close();
+            throw failure;
+        }
+    }
+
+    /** Null if it may be a name server. */
+    private static @Nullable String identify(String address) {
+        try (Socket socket = connect(address)) {
             socket.getOutputStream().write(HTTP_REQUEST.getBytes(ISO_8859_1));
             String start = new String(socket.getInputStream().readNBytes(HTTP_RESPONSE.length()), ISO_8859_1);
             if (start.equals(HTTP_RESPONSE)) {

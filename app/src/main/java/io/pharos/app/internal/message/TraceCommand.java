@@ -48,7 +48,9 @@ final class TraceCommand extends ClientCommand {
 
     private void print(MessageTrace trace) {
         if (trace.id().isEmpty()) {
-            trace.steps().forEach(step -> output().notice((step.broker().isEmpty() ? "" : step.broker() + ": ") + step.detail()));
+            trace.steps()
+                    .forEach(step ->
+                            output().notice((step.broker().isEmpty() ? "" : step.broker() + ": ") + step.detail()));
             return;
         }
         output().line("Message " + trace.id());

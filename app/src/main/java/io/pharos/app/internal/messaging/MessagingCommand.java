@@ -1,5 +1,6 @@
 package io.pharos.app.internal.messaging;
 
+import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -28,6 +29,11 @@ abstract class MessagingCommand extends ClientCommand {
             throw usage(String.valueOf(invalid.getMessage()));
         } catch (PharosException failure) {
             if (failure instanceof TopicNotFoundException) {
+                if (members().brokers().isEmpty()
+                        && members().failures(Scope.ALL).isEmpty()) {
+                    return fail(
+                            "no broker has registered with the name servers yet; start one, or try again in a moment");
+                }
                 // Fails with a suggestion of the nearest name.
                 new TopicAdmin(admin()).requireExists(topic());
             }

@@ -269,7 +269,10 @@ class AdminCommandsTest {
             cluster.ok("cluster --tls-ca " + own.certificate() + address);
             assertThat(cluster.fails("explain orders --tls-insecure" + address)).contains("not found");
             cluster.fails("cluster --tls-ca " + other.certificate() + address);
-            cluster.fails("cluster" + address);
+            assertThat(cluster.fails("cluster" + address)).contains("add --tls");
+            assertThat(cluster.fails("produce orders x" + address)).contains("add --tls");
+            assertThat(cluster.fails("produce orders x --tls-insecure" + address))
+                    .contains("no broker has registered");
         }
     }
 

@@ -64,6 +64,13 @@ class ApplyCommandTest {
     }
 
     @Test
+    void negativeRetryLimitGetsAWarning() throws Exception {
+        String file = "groups: {jobs: {maxRetries: -1}}";
+        assertThat(apply(0, file, "")).contains("each first failure makes a dead letter");
+        assertThat(apply(0, file, "")).isEqualTo("No changes.\n");
+    }
+
+    @Test
     void attributeOfAFeatureIsSetByCommandsAndByAFile() throws Exception {
         TopicAttribute stamp = new TopicAttribute("note.stamp", List.of("true", "false")::contains, "true or false");
         cluster.startExtendedBroker("extended", broker -> broker.extend(TopicAttribute.class, stamp));

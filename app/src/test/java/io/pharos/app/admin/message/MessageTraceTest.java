@@ -171,13 +171,15 @@ class MessageTraceTest {
         String topic = topic("blocked");
         cluster.ok("group create keyed --attribute key.max.inflight=1");
         List<String> ids = Stream.of("order-1", "order-1", "order-2")
-                .map(key -> producer.send(Message.of(topic, "x").withOrderingKey(key)).messageId())
+                .map(key -> producer.send(Message.of(topic, "x").withOrderingKey(key))
+                        .messageId())
                 .toList();
         try (PopConsumer consumer = client.consumer("keyed")
                 .subscribe(topic)
                 .startFrom(StartPosition.EARLIEST)
                 .startPopping()) {
-            PoppedMessage first = consumer.receive(1, Duration.ofHours(1), TIMEOUT).get(0);
+            PoppedMessage first =
+                    consumer.receive(1, Duration.ofHours(1), TIMEOUT).get(0);
 
             String waits = "now pending keyed a it waits for message " + ids.get(0) + " of its key order-1";
             awaitTrace(topic, ids.get(1), waits, "delivery 1 is invisible until");
@@ -218,7 +220,10 @@ class MessageTraceTest {
     void searchFindsWhatItsFilterMeansOrRefusesIt() {
         String topic = topic("sought");
         byte[] gbk = "\u8ba2\u5355 A-17".getBytes(Charset.forName("GBK"));
-        String id = producer.send(Message.of(topic, gbk).withTag("b").withProperty("shop", "it's").withOrderingKey("o-1"))
+        String id = producer.send(Message.of(topic, gbk)
+                        .withTag("b")
+                        .withProperty("shop", "it's")
+                        .withOrderingKey("o-1"))
                 .messageId();
         String other = producer.send(Message.of(topic, "other").withTag("c").withProperty("sql", "a=1 AND b=2"))
                 .messageId();
@@ -235,9 +240,12 @@ class MessageTraceTest {
         }
         assertThat(find(topic, List.of("--tag", "*")).out()).contains(id, other);
         assertThat(find(topic, List.of("--property", "sql=a=1 AND b=2")).out()).contains(other);
-        assertThat(find(topic, List.of("--property", "shop='x' OR shop='y'")).err()).contains("not as SQL");
+        assertThat(find(topic, List.of("--property", "shop='x' OR shop='y'")).err())
+                .contains("not as SQL");
         assertThat(find(topic, List.of("--property", "price>=3")).err()).contains("not as SQL");
-        assertThat(cluster.fails("message find sought --key o-2")).contains("no matching message").doesNotContain("newest");
+        assertThat(cluster.fails("message find sought --key o-2"))
+                .contains("no matching message")
+                .doesNotContain("newest");
     }
 
     private static Cli.Result find(String topic, List<String> filter) {

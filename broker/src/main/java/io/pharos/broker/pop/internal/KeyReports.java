@@ -110,7 +110,8 @@ public final class KeyReports {
     public boolean isHeld(String group, MessageRecord record) {
         HeldKeys held = context.source().heldKeys(group, record.topic());
         String key = MessageProperties.get(
-                record.properties(), PopMode.of(context.rules().settingsOf(group)).keyProperty());
+                record.properties(),
+                PopMode.of(context.rules().settingsOf(group)).keyProperty());
         return held != null
                 && key != null
                 && held.contains(KeyRule.sharedHash(key), record.queueId(), record.queueOffset());

@@ -120,7 +120,9 @@ record GroupStates(Tracer.Sources sources) {
 
     private State withObstacle(String group, String topic, MessageRecord record, State state) {
         PopStatus popped = popStatus(group, record);
-        if (state.kind == Kind.CONSUMED || state.kind == Kind.FILTERED_OUT || (popped != null && popped.visibleAt() >= 0)) {
+        if (state.kind == Kind.CONSUMED
+                || state.kind == Kind.FILTERED_OUT
+                || (popped != null && popped.visibleAt() >= 0)) {
             return state;
         }
         return new Obstacles(sources)

@@ -26,9 +26,7 @@ record Obstacles(Tracer.Sources sources) {
     /** For a record that the group has not finished, and has no lease on. */
     Optional<Obstacle> of(String group, String topic, MessageRecord record) {
         GroupQueue queue = new GroupQueue(group, record.topic(), record.queueId());
-        return inKey(group, topic, record)
-                .or(() -> inQueue(queue, record))
-                .or(() -> inMove(queue, record));
+        return inKey(group, topic, record).or(() -> inQueue(queue, record)).or(() -> inMove(queue, record));
     }
 
     private Optional<Obstacle> inKey(String group, String topic, MessageRecord record) {
@@ -46,7 +44,9 @@ record Obstacles(Tracer.Sources sources) {
         long first = pops
                 ? sources.pops().keyReports().firstLeaseInOrder(queue, record)
                 : sources.ordered().locksQueues(queue.group())
-                        ? sources.offsets().find(queue.group(), queue.topic(), queue.queueId()).orElse(-1)
+                        ? sources.offsets()
+                                .find(queue.group(), queue.topic(), queue.queueId())
+                                .orElse(-1)
                         : -1;
         String id = first < 0 || first >= record.queueOffset() ? null : idAt(queue, first);
         if (id == null) {

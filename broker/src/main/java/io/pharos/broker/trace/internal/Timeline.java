@@ -6,8 +6,8 @@ import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.topic.internal.parking.Parking;
-import io.pharos.protocol.extension.TraceEvent.Kind;
 import io.pharos.protocol.extension.TraceEvent;
+import io.pharos.protocol.extension.TraceEvent.Kind;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -231,7 +231,8 @@ final class Timeline {
         if (state.kind() == Kind.CONSUMED && (search.isIncomplete() || !hasId)) {
             add(Kind.UNKNOWN, TraceEvent.NOW, group, subject + state.detail() + ", but its retries cannot be searched");
         } else {
-            events.add(new TraceEvent(id, state.kind(), TraceEvent.NOW, group, subject + state.detail(), state.waitsFor()));
+            events.add(new TraceEvent(
+                    id, state.kind(), TraceEvent.NOW, group, subject + state.detail(), state.waitsFor()));
         }
     }
 
