@@ -220,6 +220,14 @@ groups:
           summary: "{{ $labels.consumer_group }} is over 10 minutes behind in {{ $labels.topic }}."
           runbook: docs/operations/monitoring.md#pharosconsumerlagging
 
+      # The range bridges a change of master, and a download from tiered storage.
+      - alert: PharosUnreadMessagesAtRisk
+        expr: max by (job, namespace, release, topic, consumer_group, cause) (max_over_time(pharos_backlog_at_risk_messages[3m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.consumer_group }} will soon lose unread messages of {{ $labels.topic }}; the cause is the {{ $labels.cause }}."
+          runbook: docs/operations/monitoring.md#pharosunreadmessagesatrisk
+
       - alert: PharosGroupPaused
         expr: max by (job, namespace, release, consumer_group) (pharos_group_paused) == 1
         for: 15m

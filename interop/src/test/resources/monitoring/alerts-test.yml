@@ -221,6 +221,20 @@ tests:
               runbook: docs/operations/monitoring.md#pharosgrouppaused
   - interval: 1m
     input_series:
+      - {series: 'pharos_backlog_at_risk_messages{job="pharos",instance="a",topic="orders",consumer_group="billing",cause="disk"}', values: _x10 7x5 stale}
+      - {series: 'pharos_backlog_at_risk_messages{job="pharos",instance="b",topic="orders",consumer_group="billing",cause="disk"}', values: _x17 7x5 stale}
+    alert_rule_test:
+      - {alertname: PharosUnreadMessagesAtRisk, eval_time: 5m}
+      - alertname: PharosUnreadMessagesAtRisk
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pharos, topic: orders, consumer_group: billing, cause: disk}
+            exp_annotations:
+              summary: billing will soon lose unread messages of orders; the cause is the disk.
+              runbook: docs/operations/monitoring.md#pharosunreadmessagesatrisk
+      - {alertname: PharosUnreadMessagesAtRisk, eval_time: 30m}
+  - interval: 1m
+    input_series:
       - {series: 'pharos_stuck_queues{job="pharos",instance="a"}', values: 0x20 1x20}
       - {series: 'pharos_stalled_queues{job="pharos",instance="b"}', values: 0x20 1x20}
     alert_rule_test:

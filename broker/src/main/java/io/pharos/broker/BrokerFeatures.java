@@ -20,6 +20,7 @@ import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.feature.GroupsFeature;
 import io.pharos.broker.group.internal.feature.PauseFeature;
 import io.pharos.broker.handler.internal.feature.AdministrationFeature;
+import io.pharos.broker.handler.internal.feature.LossesFeature;
 import io.pharos.broker.handler.internal.feature.MemberConflictsFeature;
 import io.pharos.broker.handler.internal.feature.ProgressFeature;
 import io.pharos.broker.handler.internal.feature.RepairFeature;
@@ -301,6 +302,8 @@ final class BrokerFeatures {
                 pops,
                 sources.owed()));
         features.add(new StallsFeature(context, storage.role(), repairs));
+        features.add(new LossesFeature(
+                storage, features.feature(RetentionFeature.class).policy(), repairs, context.clock()));
     }
 
     private void addOperations(State state, Consumers consumers, Pops pops, Promotion promotion) throws IOException {

@@ -49,6 +49,9 @@ final class Retention {
     /** Forced deletion stops once this many files could not be freed, because it would not help. */
     private static final int MAX_FAILED_DELETIONS = 3;
 
+    /** Forced deletion is announced this many percentage points of the disk before it begins. */
+    private static final int NOTICE_PERCENT = 5;
+
     private static final String DELETED = "deleted-";
 
     final RetentionClock time;
@@ -89,6 +92,9 @@ final class Retention {
     private long firstMillisAt;
 
     private boolean full;
+
+    /** The limit that the disk usage has exceeded, while it is {@link #full}. */
+    private int exceededPercent;
 
     /** Whether the warning that no checkpoint covers expired messages was logged. */
     private boolean warnedUncovered;
@@ -255,13 +261,20 @@ final class Retention {
             percent = -1;
         }
         boolean wasFull = full;
-        full = percent > (wasFull ? settings.forcePercent() : settings.fullPercent());
+        RetentionSettings limits = settings;
+        boolean isAboveLimit = percent > limits.fullPercent();
+        if (isAboveLimit) {
+            exceededPercent = limits.fullPercent();
+        }
+        // An operator who raises the limit wants sends to resume.
+        full = isAboveLimit || (wasFull && limits.fullPercent() <= exceededPercent && percent > limits.forcePercent());
         if (full) {
             writer.refuse(new StoreRefused(
                     StoreRefused.Reason.UNAVAILABLE,
-                    "the disk of " + store.root() + " is " + percent + " % full and sends are rejected above "
-                            + settings.fullPercent() + " %; " + remedy() + "; at "
-                            + settings.forcePercent() + " % sends resume automatically"));
+                    "the disk of " + store.root() + " is " + percent + " % full and sends are rejected"
+                            + (isAboveLimit ? " above " : ", because it was above ") + exceededPercent + " %; "
+                            + remedy() + "; at "
+                            + limits.forcePercent() + " % sends resume automatically"));
         } else {
             writer.refuse(null);
         }
@@ -420,7 +433,30 @@ final class Retention {
                 && displaced.isEmpty()
                 && deleter.refused() < MAX_FAILED_DELETIONS
                 && now.percent() > settings.forcePercent()
-                && now.percentWithout((long) segments.length * log.segmentBytes()) <= settings.forcePercent();
+                && deletionHelps(now, segments);
+    }
+
+    private boolean deletionHelps(DiskSpace.Use now, Segment[] segments) {
+        return now.percentWithout((long) segments.length * log.segmentBytes()) <= settings.forcePercent();
+    }
+
+    /** Thread-safe. */
+    long lastSegmentStart() {
+        Segment[] segments = log.segments();
+        return segments.length == 0 ? 0 : segments[segments.length - 1].start();
+    }
+
+    /** The end of the log's oldest quarter while forced deletion is near, or 0. With a tier, it loses nothing. Thread-safe. */
+    long soonDeletedForSpace() {
+        DiskSpace.Use now = use;
+        Segment[] segments = log.segments();
+        boolean isNear = settings.force()
+                && !isTiered()
+                && now != null
+                && segments.length > 1
+                && now.percent() > settings.forcePercent() - NOTICE_PERCENT
+                && deletionHelps(now, segments);
+        return isNear ? segments[(segments.length - 1) / 4].end() : 0;
     }
 
     /** The store time of the first segment's last message, or slightly later. The clock may have gone back since. */

@@ -35,6 +35,16 @@ record StoreExpiry(Queues queues, QueueReader reader, Retention retention) imple
     }
 
     @Override
+    public long lastSegmentStart() {
+        return retention.lastSegmentStart();
+    }
+
+    @Override
+    public long soonDeletedForSpace() {
+        return retention.soonDeletedForSpace();
+    }
+
+    @Override
     public void keepWaiting(Supplier<Map<QueueKey, Long>> firstOffsets) {
         retention.waiting.add(firstOffsets);
     }

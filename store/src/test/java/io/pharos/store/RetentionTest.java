@@ -561,6 +561,22 @@ class RetentionTest {
     }
 
     @Test
+    void raisingTheLimitOfAFullDiskResumesSends() throws Exception {
+        try (MessageStore store = open()) {
+            use = new DiskSpace.Use(93 * GIB, 7 * GIB);
+            await().until(() -> store.refusal().isPresent());
+            use = new DiskSpace.Use(88 * GIB, 12 * GIB);
+            await().untilAsserted(() -> assertThat(store.refusal().orElseThrow())
+                    .hasMessageContaining("88 % full and sends are rejected, because it was above 90 %"));
+
+            use = new DiskSpace.Use(93 * GIB, 7 * GIB);
+            store.retain(new RetentionSettings(Duration.ofHours(1), Set.of(4), 75, 85, 98, true));
+
+            await().until(() -> store.diskPercent() == 93 && store.refusal().isEmpty());
+        }
+    }
+
+    @Test
     void fullDiskRejectsSendsWithTheReasonUntilItHasSpace() throws Exception {
         try (MessageStore store = open()) {
             store.append(StoreRig.message("T", 0, "a"), true).get();

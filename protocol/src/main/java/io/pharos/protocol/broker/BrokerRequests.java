@@ -36,6 +36,7 @@ import io.pharos.protocol.internal.group.ExchangeGroupStart;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetLanes;
+import io.pharos.protocol.internal.group.GetLosses;
 import io.pharos.protocol.internal.group.GetResentLetters;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.ListGroupLags;
@@ -227,6 +228,7 @@ public final class BrokerRequests {
             ForgetTopic.SPEC,
             RecordDeclaration.SPEC,
             GetStalls.SPEC,
+            GetLosses.SPEC,
             GetLanes.SPEC,
             CheckGroupDeletion.SPEC,
             GetSlots.SPEC,

@@ -59,8 +59,25 @@ public final class Doctor {
         return examine(ClusterSnapshot.read(client));
     }
 
-    /** For each cluster with several running groups and no active catalog, a sentence that says why. That is no fault. */
-    public List<String> notes(Roster roster) {
+    /** Sentences about what is no fault, but may surprise an operator. */
+    public List<String> notes(ClusterSnapshot cluster) {
+        List<BrokerClient> responding = cluster.roster().brokers().stream()
+                .filter(broker -> reportOf(cluster, broker).isPresent())
+                .toList();
+        return Stream.concat(
+                        inactiveCatalogs(cluster.roster()).stream(),
+                        LossChecks.noteOnAbandoned(client, responding).stream())
+                .toList();
+    }
+
+    private static Optional<Report> reportOf(ClusterSnapshot cluster, BrokerClient master) {
+        return cluster.group(master.name())
+                .flatMap(group -> group.replica(String.valueOf(master.ref().master())))
+                .map(Replica::report);
+    }
+
+    /** For each cluster with several running groups and no active catalog, a sentence that says why. */
+    private static List<String> inactiveCatalogs(Roster roster) {
         return roster.registrations().values().stream()
                 .collect(Collectors.groupingBy(BrokerData::cluster, TreeMap::new, Collectors.counting()))
                 .entrySet()
@@ -109,9 +126,7 @@ public final class Doctor {
             BrokerGroup group = cluster.group(broker.name()).orElseThrow();
             findings.addAll(examineGroup(cluster, group, broker.ref().master()));
             findings.addAll(HttpChecks.examine(group));
-            group.replica(String.valueOf(broker.ref().master()))
-                    .map(Replica::report)
-                    .ifPresent(report -> masters.put(broker, report));
+            reportOf(cluster, broker).ifPresent(report -> masters.put(broker, report));
         }
         List<BrokerClient> responding = List.copyOf(masters.keySet());
         findings.addAll(QuotaChecks.examine(client, responding));
@@ -148,8 +163,11 @@ public final class Doctor {
     }
 
     private static List<Finding> examineMaster(BrokerClient broker, Report report) {
-        return Stream.concat(
-                        StorageChecks.examine(broker, report.config()).stream(), GroupChecks.examine(broker).stream())
+        return Stream.of(
+                        StorageChecks.examine(broker, report.config()),
+                        GroupChecks.examine(broker),
+                        LossChecks.examine(broker))
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -297,10 +315,11 @@ public final class Doctor {
                 ? undrain(target(fence))
                 : "if the maintenance is over, run 'pharos fence lift " + target(fence) + "'";
         return new Finding(
-                Check.STOP_WRITE,
-                requireNonNullElse(fence.topic(), target(fence)),
-                "fenced on " + fence.nameServer() + " since " + fence.since() + " (" + fence.reason() + ")",
-                remedy);
+                        Check.STOP_WRITE,
+                        requireNonNullElse(fence.topic(), target(fence)),
+                        "fenced on " + fence.nameServer() + " since " + fence.since() + " (" + fence.reason() + ")",
+                        remedy)
+                .inTopic(fence.topic());
     }
 
     /** The arguments that name a fence on the command line. */
@@ -319,7 +338,13 @@ public final class Doctor {
 
     private List<Finding> keyOrder(List<BrokerClient> brokers) {
         return SlotProblem.find(client, brokers).stream()
-                .map(found -> new Finding(Finding.Check.KEY_ORDER, found.subject(), found.problem(), found.remedy()))
+                .map(found -> new Finding(
+                        Finding.Check.KEY_ORDER,
+                        found.subject(),
+                        found.problem(),
+                        found.remedy(),
+                        found.group(),
+                        found.topic()))
                 .toList();
     }
 }

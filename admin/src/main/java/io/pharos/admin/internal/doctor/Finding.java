@@ -2,9 +2,22 @@ package io.pharos.admin.internal.doctor;
 
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.internal.refusal.KnownRemarks;
+import org.jspecify.annotations.Nullable;
 
-/** A fault in the cluster. {@code subject} is the server, topic or group that has it. */
-public record Finding(Check check, String subject, String problem, String remedy) {
+/**
+ * A fault in the cluster.
+ *
+ * @param subject the server, topic or group that has it
+ * @param group the consumer group that it concerns; null if none
+ * @param topic the topic that it concerns; null if none, or several
+ */
+public record Finding(
+        Check check,
+        String subject,
+        String problem,
+        String remedy,
+        @Nullable String group,
+        @Nullable String topic) {
     /** The check that found it. */
     public enum Check {
         UNREACHABLE,
@@ -35,7 +48,22 @@ public record Finding(Check check, String subject, String problem, String remedy
         PAUSED_GROUP,
         POP_MODE,
         UNORDERED_GROUP,
-        LIMIT
+        LIMIT,
+        UNREAD_AT_RISK,
+        DEAD_LETTERS
+    }
+
+    /** A finding that concerns no single group or topic. */
+    public Finding(Check check, String subject, String problem, String remedy) {
+        this(check, subject, problem, remedy, null, null);
+    }
+
+    static Finding ofGroup(Check check, String group, String problem, String remedy) {
+        return new Finding(check, group, problem, remedy, group, null);
+    }
+
+    Finding inTopic(@Nullable String name) {
+        return new Finding(check, subject, problem, remedy, group, name);
     }
 
     static Finding of(Outcome failure, Check check, String remedy) {

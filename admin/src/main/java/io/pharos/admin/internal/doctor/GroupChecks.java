@@ -72,7 +72,7 @@ final class GroupChecks {
                 Set<String> ids = new TreeSet<>();
                 for (ClientConnection member : members.connections()) {
                     if (!ids.add(String.valueOf(member.clientId()))) {
-                        findings.add(new Finding(
+                        findings.add(Finding.ofGroup(
                                 Check.DUPLICATE_CLIENT_ID,
                                 group,
                                 "several consumers use the client id " + member.clientId() + " and get the same queues",
@@ -100,7 +100,7 @@ final class GroupChecks {
     }
 
     private static Finding paused(String group) {
-        return new Finding(
+        return Finding.ofGroup(
                 Check.PAUSED_GROUP,
                 group,
                 "the group is paused, and retention does not wait for it",
@@ -111,8 +111,9 @@ final class GroupChecks {
         Stream<GetGroupLag.Queue> left = broker.lag(group, null).orElse(List.of()).stream()
                 .filter(queue -> queue.state() == GetGroupLag.State.LEFT && queue.unconsumed() > 0);
         return LeftTopic.of(left, GetGroupLag.Queue::topic, GetGroupLag.Queue::unconsumed).stream()
-                .map(topic ->
-                        new Finding(Check.LEFT_TOPIC, group, broker + ": " + topic.problem(), topic.remedy(group)))
+                .map(topic -> Finding.ofGroup(
+                                Check.LEFT_TOPIC, group, broker + ": " + topic.problem(), topic.remedy(group))
+                        .inTopic(topic.topic()))
                 .toList();
     }
 
@@ -120,15 +121,15 @@ final class GroupChecks {
         String text = finding.problem();
         String remedy = finding.remedy();
         if (remedy != null) {
-            return new Finding(Check.NO_PROGRESS, group, broker + ": " + text, remedy);
+            return Finding.ofGroup(Check.NO_PROGRESS, group, broker + ": " + text, remedy);
         }
         return KnownRemarks.isAboutQueue(text)
-                ? new Finding(
+                ? Finding.ofGroup(
                         Check.STUCK_QUEUE,
                         group,
                         broker + ": " + text,
                         "check the consumer that owns the queue; see 'pharos group describe " + group + "'")
-                : new Finding(Check.MIXED_SUBSCRIPTIONS, group, text, SAME_SUBSCRIPTION);
+                : Finding.ofGroup(Check.MIXED_SUBSCRIPTIONS, group, text, SAME_SUBSCRIPTION);
     }
 
     /** Apache RocketMQ keeps only the latest subscription of a group, so each member is queried. */
@@ -146,11 +147,11 @@ final class GroupChecks {
                                 .collect(Collectors.toCollection(TreeSet::new)));
         Set<Set<String>> distinct = new LinkedHashSet<>(members.value().values());
         if (distinct.size() > 1) {
-            return List.of(new Finding(
+            return List.of(Finding.ofGroup(
                     Check.MIXED_SUBSCRIPTIONS, group, "members subscribe differently: " + distinct, SAME_SUBSCRIPTION));
         }
         return members.failures().stream()
-                .map(failure -> new Finding(
+                .map(failure -> Finding.ofGroup(
                         Check.NOT_CHECKED,
                         group,
                         "client " + failure.target() + " did not report its subscriptions",

@@ -39,7 +39,7 @@ final class LaneChecks {
                 if (other.ref().cluster().equals(broker.ref().cluster())
                         && groups.containsKey(name)
                         && LaneSettings.of(groups.get(name)) == null) {
-                    findings.add(new Finding(
+                    findings.add(Finding.ofGroup(
                             Finding.Check.LANE,
                             name,
                             "is an ordinary group on " + other.name() + ", where both it and " + lane.base()
@@ -56,8 +56,8 @@ final class LaneChecks {
         for (String base : bases) {
             broker.lanes(base)
                     .forEach(row -> row.problems()
-                            .forEach(found -> findings.add(
-                                    new Finding(Finding.Check.LANE, row.group(), found.problem(), found.remedy()))));
+                            .forEach(found -> findings.add(Finding.ofGroup(
+                                    Finding.Check.LANE, row.group(), found.problem(), found.remedy()))));
         }
         return findings;
     }

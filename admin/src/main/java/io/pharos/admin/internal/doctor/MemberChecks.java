@@ -123,7 +123,9 @@ final class MemberChecks {
                                 Check.DRIFT,
                                 name,
                                 "the " + type + " differs between broker groups: " + String.join("; ", differences),
-                                remedy(type, name, byBroker)));
+                                remedy(type, name, byBroker),
+                                type.equals("group") ? name : null,
+                                type.equals("topic") ? name : null));
                     }
                 }));
         return findings;

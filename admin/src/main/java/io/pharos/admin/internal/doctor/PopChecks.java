@@ -28,8 +28,8 @@ final class PopChecks {
         List<Finding> findings = new ArrayList<>();
         PopMembers.read(broker.client(), broker.ref().address()).ifPresent(answer -> {
             answer.unordered()
-                    .forEach(read -> findings.add(
-                            new Finding(Finding.Check.UNORDERED_GROUP, read.group(), read.problem(), read.remedy())));
+                    .forEach(read -> findings.add(Finding.ofGroup(
+                            Finding.Check.UNORDERED_GROUP, read.group(), read.problem(), read.remedy())));
 
             findings.addAll(leftParents(broker));
             Set<String> active = Set.copyOf(answer.activeGroups());
@@ -37,7 +37,7 @@ final class PopChecks {
                     .filter(group -> online.contains(group.name()) || active.contains(group.name()))
                     .flatMap(group -> TopicKeys.read(broker, LaneInheritance.apply(group, groups::get)).stream())
                     .forEach(topic -> topic.findings()
-                            .forEach(found -> findings.add(new Finding(
+                            .forEach(found -> findings.add(Finding.ofGroup(
                                     Finding.Check.POP_MODE,
                                     topic.group(),
                                     found.problem(),
@@ -70,21 +70,24 @@ final class PopChecks {
         List<Finding> findings = new ArrayList<>();
         LiteTotals.readIfParent(broker, topic).ifPresent(totals -> {
             totals.left()
-                    .forEach(left -> findings.add(new Finding(
-                            Finding.Check.LEFT_TOPIC,
-                            left.group(),
-                            broker + ": the group is no longer bound to topic " + name + ", where it has " + left.lag()
-                                    + " unconsumed messages",
-                            LiteTotals.remedyForLeft(left.group(), name))));
+                    .forEach(left -> findings.add(Finding.ofGroup(
+                                    Finding.Check.LEFT_TOPIC,
+                                    left.group(),
+                                    broker + ": the group is no longer bound to topic " + name + ", where it has "
+                                            + left.lag() + " unconsumed messages",
+                                    LiteTotals.remedyForLeft(left.group(), name))
+                            .inTopic(name)));
             totals.groups().stream()
                     .filter(bound -> bound.lag() > 0 && !LiteTopics.isParent(topic))
-                    .forEach(bound -> findings.add(new Finding(
-                            Finding.Check.LEFT_TOPIC,
-                            bound.group(),
-                            broker + ": the group cannot receive its " + bound.lag()
-                                    + " unconsumed messages, because the type of topic " + name + " is no longer LITE",
-                            "run 'pharos topic update " + name
-                                    + " --attribute message.type=LITE', or delete the group")));
+                    .forEach(bound -> findings.add(Finding.ofGroup(
+                                    Finding.Check.LEFT_TOPIC,
+                                    bound.group(),
+                                    broker + ": the group cannot receive its " + bound.lag()
+                                            + " unconsumed messages, because the type of topic " + name
+                                            + " is no longer LITE",
+                                    "run 'pharos topic update " + name
+                                            + " --attribute message.type=LITE', or delete the group")
+                            .inTopic(name)));
         });
         return findings;
     }

@@ -13,11 +13,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What needs an operator about a topic's slots, or what a consumer group waits for. */
-public record SlotProblem(String subject, String problem, String remedy) {
+public record SlotProblem(@Nullable String group, String topic, String problem, String remedy) {
     /** A shorter wait is part of every move. */
     private static final int LONG_WAIT_SECONDS = 60;
+
+    /** The group that waits, or else the topic. */
+    public String subject() {
+        return group == null ? topic : group;
+    }
 
     /** The present waits at one broker, by consumer group. */
     public static List<SlotProblem> waitsAt(BrokerClient broker) {
@@ -34,6 +40,7 @@ public record SlotProblem(String subject, String problem, String remedy) {
                         .filter(selected)
                         .map(wait -> new SlotProblem(
                                 wait.group(),
+                                topic.topic(),
                                 describe(wait, topic.topic(), broker.name()) + cause(wait, topic.topic(), sources),
                                 (wait.sourceResponds()
                                                 ? "let it finish those"
@@ -79,7 +86,10 @@ public record SlotProblem(String subject, String problem, String remedy) {
                 .collect(Collectors.groupingBy(GetSlots.Status::topic, TreeMap::new, Collectors.toList()))
                 .forEach((topic, statuses) -> problemOf(client, topic, statuses)
                         .ifPresent(problem -> problems.add(new SlotProblem(
-                                topic, problem, "run 'pharos topic rebalance " + topic + "', which keeps the order"))));
+                                null,
+                                topic,
+                                problem,
+                                "run 'pharos topic rebalance " + topic + "', which keeps the order"))));
         return problems;
     }
 

@@ -20,7 +20,7 @@ public final class DoctorCommand extends ClientCommand {
         Doctor doctor = new Doctor(admin());
         ClusterSnapshot cluster = ClusterSnapshot.read(admin());
         List<Finding> findings = doctor.examine(cluster);
-        List<String> notes = doctor.notes(cluster.roster());
+        List<String> notes = doctor.notes(cluster);
         if (output().isJson()) {
             output().json(
                             notes.isEmpty()

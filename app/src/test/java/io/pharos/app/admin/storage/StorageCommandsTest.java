@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.broker.usage.internal.feature.UsageFeature;
@@ -61,6 +62,107 @@ class StorageCommandsTest {
             rig.awaitMessagesEverywhere(List.of("new0"));
             assertThat(rig.run("storage status -t orders -o json")).contains("\"retentionHours\":24", "\"messages\":1");
         }
+    }
+
+    @Test
+    void doctorWarnsBeforeUnreadMessagesExpire() throws Exception {
+        try (ReplicaRig rig = new ReplicaRig(directory, 1, "enableControllerMode=false", "metricsPort=0")) {
+            BrokerClient broker = startWithUnreadMessages(rig, "--retention 4h");
+            broker.putGroup(GroupConfig.of("never-started"));
+            rig.advanceClock(Duration.ofMinutes(170));
+            assertThat(rig.run("doctor")).doesNotContain("unread");
+
+            rig.advanceClock(Duration.ofMinutes(210));
+            assertThat(rig.run("doctor"))
+                    .containsPattern(
+                            "billing: .*the oldest of its 2 unread messages in topic orders expires in (29|30) min")
+                    .contains("'pharos topic update orders --retention 8h'", "'pharos group forget billing -t orders'")
+                    .doesNotContain("never-started");
+            assertThat(rig.run("doctor -o json")).contains("\"group\":\"billing\",\"topic\":\"orders\"");
+            assertThat(rig.metrics(1))
+                    .containsPattern("(?m)^pharos_backlog_at_risk_messages.cause=.retention.*billing.* 2.0$");
+            rig.run("topic update orders --retention 8h");
+            assertThat(rig.run("doctor")).doesNotContain("unread");
+
+            rig.advanceClock(Duration.ofMinutes(450));
+            rig.send(1, "new", 1, 10);
+            broker.putGroup(GroupConfig.of("former"));
+            broker.commit("former", "orders", 0, 0);
+            assertThat(rig.run("doctor")).contains("[unread_at_risk] former");
+            rig.run("group forget former -t orders --yes");
+
+            rig.advanceClock(Duration.ofHours(9));
+            rig.awaitMessagesEverywhere(List.of("new0"));
+            rig.advanceClock(Duration.ofHours(15));
+            assertThat(rig.run("doctor"))
+                    .contains(
+                            "Note: Groups without consumers have lost unread messages, and get no further warning: billing.")
+                    .doesNotContain("unread_at_risk");
+        }
+    }
+
+    @Test
+    void doctorDoesNotWarnOfMessagesThatTheLogKeeps() throws Exception {
+        try (ReplicaRig rig = new ReplicaRig(directory, 1, "enableControllerMode=false")) {
+            startWithUnreadMessages(rig, "");
+            rig.advanceClock(Duration.ofHours(70));
+            assertThat(rig.run("doctor")).as("in the last segment").doesNotContain("unread");
+
+            rig.send(1, "filler", 3, 400_000);
+            assertThat(rig.run("doctor")).contains("[unread_at_risk] billing", "by the retention of 3d");
+
+            rig.awaitOutput("topic create audit --retention 30d", "retention 30d");
+            assertThat(rig.run("doctor")).as("kept for another topic").doesNotContain("unread");
+        }
+    }
+
+    @Test
+    void doctorWarnsOfUnreadMessagesInTheTierByTheirTopicsRetention() throws Exception {
+        try (ReplicaRig rig = new ReplicaRig(
+                directory,
+                1,
+                "enableControllerMode=false",
+                "tieredStoreUrl=file://" + directory.resolve("tier"),
+                "tieredWindowSeconds=1",
+                "tieredLocalBytes=1")) {
+            startWithUnreadMessages(rig, "--retention 30d");
+            rig.advanceClock(Duration.ofDays(20));
+            rig.send(1, "filler", 6, 400_000);
+            await().until(() -> !rig.info(1, "commitLogMinOffset").equals("0"));
+            assertThat(rig.run("doctor")).doesNotContain("unread", "not_checked");
+
+            rig.advanceClock(Duration.ofDays(29).plusMinutes(12 * 60 + 30));
+            assertThat(rig.run("doctor")).contains("expires in 11 h, by the retention of 30d");
+        }
+    }
+
+    @Test
+    void doctorNamesAGroupOnlyWhileItKeepsMakingDeadLetters() throws Exception {
+        try (ReplicaRig rig = new ReplicaRig(directory, 1, "enableControllerMode=false")) {
+            BrokerClient broker = startWithUnreadMessages(rig, "");
+            Runnable fail = () -> Messages.sendBack(broker, "billing", Messages.send(broker, "orders", "bad"), -1);
+            for (int i = 0; i < 6; i++) {
+                fail.run();
+            }
+            assertThat(rig.run("doctor")).as("one incident").doesNotContain("dead");
+
+            rig.advanceClock(Duration.ofMinutes(3));
+            fail.run();
+            assertThat(rig.run("doctor")).containsPattern("dead_letters] billing: .* 7 in the last 10 minutes");
+
+            rig.advanceClock(Duration.ofMinutes(6));
+            assertThat(rig.run("doctor")).doesNotContain("dead");
+        }
+    }
+
+    /** The group billing has read one of three messages. */
+    private static BrokerClient startWithUnreadMessages(ReplicaRig rig, String options) throws Exception {
+        BrokerClient broker = rig.start(1);
+        rig.awaitOutput(("topic create orders -q 1 " + options).strip(), " ok ");
+        rig.send(1, "old", 3, 1_000);
+        broker.putGroup(GroupConfig.of("billing"));
+        broker.commit("billing", "orders", 0, 1);
+        return broker;
     }
 
     @Test

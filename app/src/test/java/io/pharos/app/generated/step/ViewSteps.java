@@ -309,9 +309,16 @@ public final class ViewSteps {
 
     /** {@code pharos doctor}. */
     public record RunDoctor() implements View {
-        /** The machine's disk may be full, a group of two has no replica to spare, and a promotion saves messages. */
-        private static final Set<Finding.Check> EXPECTED =
-                Set.of(Finding.Check.DISK, Finding.Check.SYNC_STATE_SET, Finding.Check.MIRROR);
+        /**
+         * The machine's disk may be full, a group of two has no replica to spare, and a promotion saves messages. Programs
+         * also let messages expire and fail on purpose.
+         */
+        private static final Set<Finding.Check> EXPECTED = Set.of(
+                Finding.Check.DISK,
+                Finding.Check.SYNC_STATE_SET,
+                Finding.Check.MIRROR,
+                Finding.Check.UNREAD_AT_RISK,
+                Finding.Check.DEAD_LETTERS);
 
         @Override
         public String sentence() {

@@ -79,6 +79,16 @@ public final class RetentionPolicy implements TopicExpiry {
         return isActive(hours, table.get(topic)) ? own : Math.max(own, brokerMillis());
     }
 
+    /** Whether a topic's messages stay readable until their segment of the commit log is deleted. */
+    public boolean expiresWithSegment(String topic) {
+        return !hasTier && !isActive(ReserveTime.hoursOf(topics.find(topic)), table.get(topic));
+    }
+
+    /** As {@link #retentionMillis}, but longer if the segments stay for another topic's retention. */
+    public long readableMillis(String topic) {
+        return Math.max(retentionMillis(topic), expiresWithSegment(topic) ? minKeepMillis() : 0);
+    }
+
     /** Whether a topic has a {@code reserve.time} that is not active. */
     public boolean isInherited(String topic) {
         long hours = ReserveTime.hoursOf(topics.find(topic));

@@ -19,6 +19,12 @@ public interface Expiry {
     /** The offset of a queue's first message that has not expired. May read from both tiers. */
     long firstUnexpired(QueueKey queue, Cutoff cutoff) throws IOException;
 
+    /** The log offset of the last segment, which is never deleted. */
+    long lastSegmentStart();
+
+    /** The log offset before which unexpired messages are deleted next, while the disk is nearly full enough for that; otherwise 0. */
+    long soonDeletedForSpace();
+
     /** Adds a source of {@link #waiting}. It must not block. */
     void keepWaiting(Supplier<Map<QueueKey, Long>> firstOffsets);
 
