@@ -47,7 +47,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.broker }} is in the roster but not registered, so administrative changes fail."
+          summary: "{{ $labels.broker }} is in the roster but not registered, so its messages are unavailable."
           runbook: docs/operations/monitoring.md#pharosgroupmissing
 
       - alert: PharosDuplicateBroker

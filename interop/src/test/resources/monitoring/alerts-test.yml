@@ -532,7 +532,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: pharos, cluster: c, broker: b}
             exp_annotations:
-              summary: b is in the roster but not registered, so administrative changes fail.
+              summary: b is in the roster but not registered, so its messages are unavailable.
               runbook: docs/operations/monitoring.md#pharosgroupmissing
       - {alertname: PharosStoreReplaced, eval_time: 20m}
       - alertname: PharosStoreReplaced
