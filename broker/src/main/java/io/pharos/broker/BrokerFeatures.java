@@ -76,6 +76,7 @@ import io.pharos.broker.topic.internal.parking.WaitingMessages;
 import io.pharos.broker.trace.internal.Tracer;
 import io.pharos.broker.trace.internal.feature.TraceFeature;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
+import io.pharos.broker.usage.internal.feature.ActivityFeature;
 import io.pharos.broker.usage.internal.feature.UsageFeature;
 import io.pharos.protocol.internal.migration.MigrationStatus.Pops;
 import io.pharos.remoting.RemotingServer;
@@ -104,7 +105,8 @@ final class BrokerFeatures {
             AccessFeature rights,
             OffsetsFeature offsets,
             DelayedMessages delays,
-            Statistics stats) {}
+            Statistics stats,
+            UsageFeature usage) {}
 
     private record Consumers(
             NameServers nameServers,
@@ -150,7 +152,8 @@ final class BrokerFeatures {
         Topics topics = features.add(new TopicsFeature(context, storage)).table();
         var retention = features.add(new RetentionFeature(context, storage, topics, threads.retention()));
         var tier = features.add(new TierFeature(context, storage, retention, threads.tier()));
-        features.add(new UsageFeature(context, store, topics, retention.policy(), tier, threads.verifying()));
+        var usage =
+                features.add(new UsageFeature(context, store, topics, retention.policy(), tier, threads.verifying()));
         var rights = features.add(new AccessFeature(context, storage, users, access, threads.lookups()));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
@@ -160,7 +163,7 @@ final class BrokerFeatures {
         Statistics stats =
                 features.add(new StatisticsFeature(context, topics, groups)).statistics();
         var letters = features.add(new DeadLettersFeature(context, storage, topics, offsets.table()));
-        return new State(topics, retention.purger(), letters, tier, groups, rights, offsets, delays, stats);
+        return new State(topics, retention.purger(), letters, tier, groups, rights, offsets, delays, stats, usage);
     }
 
     private Consumers addClientsAndPulls(State state) throws IOException {
@@ -251,6 +254,7 @@ final class BrokerFeatures {
                 new LiteFeature.Peers(consumers.clients.registry(), consumers.polls, pops, state.stats),
                 threads.lite(),
                 threads.reading()));
+        addActivity(state, consumers, lite);
         features.add(new TraceFeature(
                 context,
                 new Tracer.Sources(
@@ -273,6 +277,18 @@ final class BrokerFeatures {
                         context.clock()),
                 traces));
         return new Pops(frontEnds, lite.progress(), pops.service().unfinishedKeys());
+    }
+
+    private void addActivity(State state, Consumers consumers, LiteFeature lite) {
+        var sources = new ActivityFeature.Sources(
+                state.topics,
+                state.groups,
+                state.stats,
+                consumers.progress.lag(),
+                state.offsets.ages(context.clock()),
+                state.letters.resent(),
+                state.usage.sizes());
+        features.add(new ActivityFeature(sources, lite, context.clock()));
     }
 
     private void addRetriesAndRepairs(State state, Consumers consumers, Retrying retrying, PopFeature pops) {

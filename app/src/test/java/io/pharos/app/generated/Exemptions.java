@@ -47,7 +47,7 @@ final class Exemptions {
             entry("Further views of groups", """
                     QUERY_TOPIC_CONSUME_BY_WHO QUERY_CONSUME_TIME_SPAN QUERY_CORRECTION_OFFSET
                     GET_BROKER_CONSUME_STATS QUERY_TOPICS_BY_CONSUMER QUERY_SUBSCRIPTION_BY_CONSUMER
-                    GET_SUBSCRIPTIONGROUP_CONFIG GET_CONSUME_STATS
+                    GET_SUBSCRIPTIONGROUP_CONFIG GET_CONSUME_STATS GET_ACTIVITY GET_INVENTORY
                     """),
             entry("Further views of routes", """
                     GET_ALL_TOPIC_LIST_FROM_NAMESERVER GET_TOPICS_BY_CLUSTER GET_UNIT_TOPIC_LIST

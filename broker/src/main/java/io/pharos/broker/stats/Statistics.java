@@ -226,6 +226,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         Meter meter = counters(sentBack, retryShares, new TopicGroup(topic, group), Meter::new);
         if (meter != null) {
             meter.add(1);
+            failures.ofTopic(topic).count().increment();
         }
         if (isDead) {
             // Beyond the limit on counters, dead letters still count for their group.
@@ -294,6 +295,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     public void forgetTopic(String topic) {
         topics.remove(topic);
         incoming.remove(topic);
+        failures.forgetTopic(topic);
         dead.keySet().removeIf(key -> key.topic.equals(topic));
         deliveryShares.forget(groups, key -> key.topic.equals(topic));
         retryShares.forget(sentBack, key -> key.topic.equals(topic));

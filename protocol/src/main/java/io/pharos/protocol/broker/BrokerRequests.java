@@ -34,6 +34,7 @@ import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.ExchangeGroupStart;
 import io.pharos.protocol.internal.group.ForgetTopic;
+import io.pharos.protocol.internal.group.GetActivity;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetLosses;
@@ -83,6 +84,7 @@ import io.pharos.protocol.internal.replication.GetBrokerEpochs;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.internal.replication.RelayRequest;
 import io.pharos.protocol.internal.replication.ReplicaProof;
+import io.pharos.protocol.internal.storage.GetInventory;
 import io.pharos.protocol.internal.storage.GetStorageStatus;
 import io.pharos.protocol.internal.storage.VerifyTier;
 import java.util.List;
@@ -219,6 +221,8 @@ public final class BrokerRequests {
             ResetLiteOffset.SPEC,
             GetGroupLag.SPEC,
             ListGroupLags.SPEC,
+            GetActivity.SPEC,
+            GetInventory.SPEC,
             ExchangeGroupStart.SPEC,
             PurgeTopic.SPEC,
             SkipMessage.SPEC,

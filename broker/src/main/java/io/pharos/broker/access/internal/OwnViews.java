@@ -23,6 +23,7 @@ import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
+import io.pharos.protocol.internal.storage.GetInventory;
 import io.pharos.protocol.internal.storage.GetStorageStatus;
 import io.pharos.protocol.internal.storage.StorageStatus;
 import io.pharos.protocol.internal.view.OwnView;
@@ -83,7 +84,22 @@ record OwnViews(String user, boolean isForChange, Predicate<Resource> isVisible)
                             all.nowMillis(), all.retentionHours(), 0, -1, own.size(), all.clockJumpMillis(), null, own)
                     .encode();
         }
-        return reduceList(request, body);
+        return request instanceof GetInventory ? reduce(GetInventory.Answer.decode(body)) : reduceList(request, body);
+    }
+
+    private byte[] reduce(GetInventory.Answer all) {
+        List<GetInventory.Size> sizes = all.topics();
+        return new GetInventory.Answer(
+                        all.nowMillis(),
+                        sizes == null
+                                ? null
+                                : sizes.stream()
+                                        .filter(size -> hasTopic(size.topic()))
+                                        .toList(),
+                        all.groups().stream()
+                                .filter(letters -> hasGroup(letters.group()))
+                                .toList())
+                .encode();
     }
 
     private byte[] reduceList(Request request, ByteBuffer body) {

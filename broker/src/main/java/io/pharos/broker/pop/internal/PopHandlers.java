@@ -191,6 +191,7 @@ public final class PopHandlers {
                 bytes += all.get(to).record().size();
                 if (all.get(to).retries() > 0) {
                     observer.failures().add(queue.group(), 1);
+                    observer.failures().ofTopic(queue.topic()).count().increment();
                 }
             }
             service.delivered(queue, all.subList(from, to), popped.popTime(), holder);

@@ -31,4 +31,10 @@ public final class ResentLetters extends LetterSet {
     public boolean isSettled(MessageRecord letter) {
         return contains(letter) || dropped.contains(letter);
     }
+
+    /** The same for a position. */
+    public boolean isSettled(String topic, int queueId, long offset) {
+        QueueName queue = new QueueName(topic, queueId);
+        return contains(queue, offset) || dropped.contains(queue, offset);
+    }
 }

@@ -2,24 +2,48 @@ package io.pharos.broker.stats.internal;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts each group's deliveries that ended in a retry or a dead letter. Thread-safe. */
+/**
+ * Counts the deliveries that ended in a retry or a dead letter, by group and by topic. Thread-safe. Callers pass only names
+ * that exist, which bounds the counters.
+ */
 public final class Failures {
-    private final Map<String, LongAdder> groups = new ConcurrentHashMap<>();
+    private final Map<String, Counter> groups = new ConcurrentHashMap<>();
+    private final Map<String, Counter> topics = new ConcurrentHashMap<>();
+    private final AtomicLong created = new AtomicLong();
 
-    /** The group must exist, which bounds the counters. */
-    public void add(String group, long count) {
-        groups.computeIfAbsent(group, name -> new LongAdder()).add(count);
+    /** The failures since startup. The {@code incarnation} differs from that of a deleted group or topic with the same name. */
+    public record Counter(long incarnation, LongAdder count) {}
+
+    public Counter ofGroup(String group) {
+        return groups.computeIfAbsent(group, name -> newCounter());
     }
 
-    /** Since startup. */
+    public Counter ofTopic(String topic) {
+        return topics.computeIfAbsent(topic, name -> newCounter());
+    }
+
+    private Counter newCounter() {
+        return new Counter(created.incrementAndGet(), new LongAdder());
+    }
+
+    public void add(String group, long count) {
+        ofGroup(group).count.add(count);
+    }
+
+    /** Since startup. The group need not exist. */
     public long of(String group) {
-        LongAdder count = groups.get(group);
-        return count == null ? 0 : count.sum();
+        Counter counter = groups.get(group);
+        return counter == null ? 0 : counter.count.sum();
     }
 
     public void forget(String group) {
         groups.remove(group);
+    }
+
+    public void forgetTopic(String topic) {
+        topics.remove(topic);
     }
 }

@@ -6,36 +6,36 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sizes of the largest topics for metrics. A scrape gets the last measurement and may start the next. Thread-safe. */
+/** The sizes of all topics, the largest first. A caller gets the last measurement and may start the next. Thread-safe. */
 public final class TopicSizes {
     private static final Logger LOG = LoggerFactory.getLogger(TopicSizes.class);
-    private static final int MAX_TOPICS = 1_000;
-    private static final Duration MIN_PAUSE = Duration.ofSeconds(10);
+    private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
     /** Measuring takes at most one part in this many of the time. */
     private static final int DUTY_CYCLE = 100;
 
     private final StorageReport report;
-    private final Executor blocking;
     private final Clock clock;
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private volatile long dueNanos;
-    private volatile List<StorageStatus.Topic> last = List.of();
+    private volatile @Nullable List<StorageStatus.Topic> last;
 
-    public TopicSizes(StorageReport report, Executor blocking, Clock clock) {
+    public TopicSizes(StorageReport report, Clock clock) {
         this.report = report;
-        this.blocking = blocking;
         this.clock = clock;
         dueNanos = clock.monotonicNanos();
     }
 
-    public List<StorageStatus.Topic> get() {
+    /** Empty before the first measurement, and after a failed one. */
+    public Optional<List<StorageStatus.Topic>> get(Executor blocking) {
         if (clock.monotonicNanos() - dueNanos >= 0 && !isMeasuring.getAndSet(true)) {
             try {
                 blocking.execute(this::measure);
@@ -43,15 +43,15 @@ public final class TopicSizes {
                 isMeasuring.set(false);
             }
         }
-        return last;
+        return Optional.ofNullable(last);
     }
 
     private void measure() {
         long began = clock.monotonicNanos();
         try {
-            last = report.status(null, MAX_TOPICS).topics();
+            last = report.status(null, Integer.MAX_VALUE).topics();
         } catch (IOException | UncheckedIOException failure) {
-            last = List.of();
+            last = null;
             LOG.warn("sizes of topics not measured reason=[{}]", failure.toString());
         } finally {
             long now = clock.monotonicNanos();

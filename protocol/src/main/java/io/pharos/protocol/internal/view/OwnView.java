@@ -12,6 +12,7 @@ import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.group.ListGroupLags;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
+import io.pharos.protocol.internal.storage.GetInventory;
 import io.pharos.protocol.internal.storage.GetStorageStatus;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public record OwnView(
                     || request instanceof GetAllRequestModes
                     || request instanceof GetPopConsumers
                     || request instanceof ListGroupLags
+                    || request instanceof GetInventory
                     || (request instanceof GetSlots slots && slots.topic() == null);
             return isList
                     || (this == CHANGE

@@ -179,6 +179,11 @@ public final class LiteFeature implements Feature, LiteRules {
         return new LiteProgress(service);
     }
 
+    /** The latest measurement of the lite groups' lag, by parent. */
+    public Map<String, ListLiteTopics.Listing> measuredLag() {
+        return admin.measured();
+    }
+
     private void enterQueries(Contributions broker) {
         admin.enter(broker.requests(
                 query(ListLiteTopics.SPEC).onTopic(ListLiteTopics::topic),

@@ -4,7 +4,6 @@ import io.pharos.base.Clock;
 import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
-import io.pharos.broker.offset.Queues;
 import io.pharos.broker.offset.internal.GroupLag;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.internal.group.GetGroupLag;
@@ -16,13 +15,11 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 
 /**
  * Consumer lag by group and topic. One pass over the groups feeds all gauges. Where a gauge must omit series, it keeps those with the
@@ -33,12 +30,10 @@ record LagMetrics(
         Topics topics,
         Groups groups,
         GroupLag lag,
-        Queues storeQueues,
         LagAges lagAges,
         Clock clock)
         implements MultiCollector {
     private static final List<String> LABELS = BrokerMetrics.labels("topic", "consumer_group", "is_retry", "is_system");
-    private static final long OPEN_QUEUES_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** The limit of each gauge other than the lag in messages. */
     private static final int MAX_DETAIL_SERIES = 5_000;
@@ -107,7 +102,7 @@ record LagMetrics(
         for (String group : groups.all().keySet()) {
             for (String topic : lag.topicsOf(group)) {
                 TopicConfig config = topics.find(topic);
-                if (config != null && (isOpened(config) || clock.monotonicNanos() - began < OPEN_QUEUES_NANOS)) {
+                if (config != null && lagAges.mayMeasure(config, began)) {
                     measure(group, topic).ifPresent(samples::add);
                 }
             }
@@ -138,10 +133,5 @@ record LagMetrics(
         String[] values = metrics.values(
                 topic, group, BrokerMetrics.isRetry(topic), BrokerMetrics.isSystem(topics.isSystem(topic), group));
         return Optional.of(new Sample(Labels.of(LABELS, List.of(values)), unconsumed, inFlight, age, queueing));
-    }
-
-    private boolean isOpened(TopicConfig topic) {
-        return IntStream.range(0, topic.readQueues())
-                .noneMatch(queueId -> storeQueues.isUnopened(topic.name(), queueId));
     }
 }

@@ -85,7 +85,7 @@ public final class OffsetsFeature implements Feature {
 
     /** Registers the metrics of consumer lag, whose time limits use a clock. */
     public void showLag(BrokerMetrics metrics, GroupLag lag, Clock limits) {
-        new LagMetrics(metrics, topics, groups, lag, queues, ages(limits), limits).register();
+        new LagMetrics(metrics, topics, groups, lag, ages(limits), limits).register();
     }
 
     public LagAges ages(Clock time) {

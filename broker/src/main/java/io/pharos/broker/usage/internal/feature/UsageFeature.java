@@ -43,11 +43,13 @@ import org.slf4j.LoggerFactory;
 public final class UsageFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(UsageFeature.class);
     private static final int MAX_EXAMPLES = 20;
+    private static final int MAX_TOPIC_SERIES = 1_000;
 
     private final Clock clock;
     private final TierFeature tier;
     private final Executor verifying;
     private final StorageReport report;
+    private final TopicSizes sizes;
     private final LongSupplier windowSeconds;
     private final AtomicBoolean isVerifying = new AtomicBoolean();
 
@@ -62,6 +64,7 @@ public final class UsageFeature implements Feature {
         this.tier = tier;
         clock = context.clock();
         report = new StorageReport(store, topics, retention, tier, clock);
+        sizes = new TopicSizes(report, clock);
         windowSeconds = () -> context.config().get().get(TierKeys.WINDOW_SECONDS);
     }
 
@@ -71,8 +74,12 @@ public final class UsageFeature implements Feature {
         broker.requests(query(GetStorageStatus.SPEC), query(VerifyTier.SPEC))
                 .on(admin, GetStorageStatus.SPEC, Handler.answering((request, exchange) -> status(request)))
                 .onEventLoop(VerifyTier.SPEC, (request, exchange) -> verify(request.deep()));
-        broker.metrics(metrics -> register(metrics, new TopicSizes(report, admin, clock)));
+        broker.metrics(metrics -> register(metrics, admin));
         broker.onStop(StopStage.QUIESCE, stop -> warnOfTierOnlyMessages());
+    }
+
+    public TopicSizes sizes() {
+        return sizes;
     }
 
     private Reply status(GetStorageStatus request) {
@@ -129,13 +136,14 @@ public final class UsageFeature implements Feature {
         return keys.stream().limit(MAX_EXAMPLES).map(key -> kind + key).toList();
     }
 
-    private void register(BrokerMetrics metrics, TopicSizes sizes) {
+    private void register(BrokerMetrics metrics, Executor measuring) {
         metrics.gauges(
                 "pharos_topic_stored_bytes",
                 "Uncompressed bytes of a topic in a tier.",
                 List.of("topic", "tier"),
                 all -> {
-                    for (StorageStatus.Topic topic : sizes.get()) {
+                    List<StorageStatus.Topic> measured = sizes.get(measuring).orElse(List.of());
+                    for (StorageStatus.Topic topic : measured.subList(0, Math.min(measured.size(), MAX_TOPIC_SERIES))) {
                         all.call((double) topic.localBytes(), topic.name(), "local");
                         if (tier.isConfigured()) {
                             all.call((double) topic.tierBytes(), topic.name(), "second");
