@@ -72,6 +72,20 @@ declare namespace Api {
         mirrors: Mirror[];
     };
     type Sample = { timeMillis: number; inPerSecond: number | null; outPerSecond: number | null; lag: number | null };
+    type Point = {
+        timeMillis: number;
+        durationMillis: number;
+        complete: boolean;
+        producedPerSecond: number | null;
+        consumedPerSecond: number | null;
+        retriesPerSecond: number;
+        deadLettersPerSecond: number;
+        lag: number | null;
+        ageMillis: number;
+    };
+    type History = Report<{ points: Point[] }>;
+    type Size = { messages: number; bytes: number };
+    type Letters = { pending: number; oldest: string | null; newest: string | null; growing: boolean };
     type Finding = { check: string; subject: string; problem: string; remedy: string };
 
     type TopicSummary = {
@@ -80,6 +94,7 @@ declare namespace Api {
         writeQueues: number;
         permissions: string[];
         brokers: string[];
+        size: Size | null;
     };
     type Topics = Report<{ topics: TopicSummary[]; total: number }>;
     type Placement = {
@@ -92,7 +107,7 @@ declare namespace Api {
         queues: { min: number; max: number }[];
         groups: string[];
     };
-    type Topic = Report<{ brokers: Placement[] }>;
+    type Topic = Report<{ brokers: Placement[]; size: Size | null }>;
     type RouteBroker = {
         brokerName: string;
         leftOut: string | null;
@@ -115,6 +130,7 @@ declare namespace Api {
         findings: number;
         paused: boolean;
         topics: string[];
+        deadLetters: Letters | null;
     };
     type Groups = Report<{ groups: GroupSummary[]; total: number }>;
     type Queue = {
@@ -156,6 +172,7 @@ declare namespace Api {
         leftTopics: { topic: string; unconsumed: number }[];
         lanes: Lane[];
         pausedLanes: string[];
+        deadLetters: Letters | null;
     };
     type Lane = {
         group: string;
@@ -204,9 +221,16 @@ declare namespace Api {
         truncated: boolean;
         waiting: boolean;
     };
-    type TraceStep = { time: string | null; event: string; group: string | null; broker: string; detail: string };
+    type TraceStep = {
+        time: string | null;
+        event: string;
+        group: string | null;
+        broker: string;
+        detail: string;
+        waitsFor: string | null;
+    };
     type Traces = Report<{ traces: { id: string; steps: TraceStep[] }[] }>;
-    type Messages = Report<{ messages: Message[] }>;
+    type Messages = Report<{ messages: Message[]; warnings?: string[] }>;
     type Positions = Record<string, number[]>;
     type Scan = Messages & { start: Positions; next: Positions; scanned: number; remaining: number };
     type Tail = Messages & { positions: Record<string, number[]>; skipped: number };

@@ -109,6 +109,11 @@ public final class Console implements AutoCloseable {
         }
     }
 
+    /** Takes a sample for the charts now, once it has started. */
+    synchronized void sample() {
+        Objects.requireNonNull(api).sample();
+    }
+
     /** The method and path of each route, once it has started. */
     synchronized List<String> routes() {
         return Objects.requireNonNull(server).unsafe.internalRouter.allHttpHandlers().stream()

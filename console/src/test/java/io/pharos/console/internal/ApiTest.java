@@ -61,6 +61,9 @@ class ApiTest {
             409 | PATCH | /topics/known | {'readQueues':1,'writeQueues':1} | force       | hide the messages
             404 | GET   | /topics/knwon | ``                               | null        | did you mean 'known'
             400 | GET   | /topics?limit=-1                | ``             | limit       | 1 to 1000
+            400 | GET   | /topics?sort=size               | ``             | sort        | name, messages, bytes
+            400 | GET   | /history?minutes=361            | ``             | minutes     | 1 to 360
+            404 | GET   | /groups/reader/history          | ``             | null        | did you mean 'readers'
             400 | GET   | /topics/known/messages?from=now | ``             | from        | not a time
             400 | GET   | /topics/known/messages?id=      | ``             | id          | empty
             400 | POST  | /topics/known/messages | {'body':''}             | body        | required

@@ -2,18 +2,24 @@ package io.pharos.console.internal;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.Roster;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.console.internal.demo.DemoShop;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.internal.access.AddUser;
@@ -57,6 +63,7 @@ class BrowserTest {
     private final List<String> problems = new ArrayList<>();
     private ConsoleFixture cluster;
     private BrokerClient broker;
+    private Console console;
     private String url;
     private Page page;
 
@@ -93,7 +100,8 @@ class BrowserTest {
     void start(@TempDir Path directory) throws Exception {
         cluster = new ConsoleFixture(directory);
         broker = cluster.startBroker("broker-a", Map.of());
-        url = cluster.startConsole().url();
+        console = cluster.startConsole();
+        url = console.url();
         page = browser.newPage(new Browser.NewPageOptions().setLocale("en-US"));
         page.setDefaultTimeout((double) ConsoleFixture.TIMEOUT.toMillis());
         page.onPageError(problems::add);
@@ -290,7 +298,16 @@ class BrowserTest {
         ConsoleFixture.commit(broker, "billing", "orders", 100);
         ConsoleFixture.commit(broker, "shipping", "orders", 0);
         open("/groups");
-        field("Sort by").selectOption("lag");
+        assertThat(page.locator("a.name")).hasCount(3);
+        page.keyboard().press("/");
+        assertThat(field("Search groups")).isFocused();
+        button("Name").click();
+        assertThat(page.locator("a.name")).hasText(new String[] {"shipping", "billing", "audit"});
+        button("Lag").click();
+        button("Lag").click();
+        assertThat(page.locator("[aria-sort=ascending]")).hasText("Lag");
+        assertThat(page.locator("a.name")).hasText(new String[] {"audit", "billing", "shipping"});
+        button("Lag").click();
         assertThat(page.locator("a.name")).hasText(new String[] {"shipping", "billing", "audit"});
         field("Minimum lag").fill("21");
         page.keyboard().press("Tab");
@@ -307,6 +324,93 @@ class BrowserTest {
         button("Older").click();
         assertThat(rows.first()).containsText("paid-0");
         assertThat(rows.last()).containsText("paid-98");
+    }
+
+    /** Each answer takes at most three clicks from the overview. */
+    @Test
+    void findsTheProblemsOfTheDemo() {
+        cluster.openShop();
+        ApiClient api = new ApiClient(console);
+        await().atMost(ConsoleFixture.TIMEOUT)
+                .until(() -> api.get("/groups/shipping").at("/group/deadLetters/growing").asBoolean()
+                        && api.get("/groups/shipping").at("/group/blockedKeys/0/waiting").asLong() > 0);
+        String blocker = new MessageFinder(cluster.admin)
+                .byKey(DemoShop.ORDERS, DemoShop.LATE_ORDER, MessageFinder.TimeRange.of(null, null), 3)
+                .value()
+                .get(1)
+                .id();
+
+        open("/");
+        link("Messages").click();
+        page.locator("main .empty").getByText(DemoShop.ORDERS).click();
+        link("By key").click();
+        assertThat(field("Key")).isFocused();
+        page.keyboard().type(DemoShop.LATE_ORDER + "\n");
+        assertThat(page.locator(".waits")).containsText("it waits for message " + blocker + " of its key");
+        assertThat(page.locator(".waits a.name")).hasText(DemoShop.SHIPPING);
+
+        open("/");
+        page.locator("table").getByText(DemoShop.SHIPPING).click();
+        page.locator("tr:has-text('" + DemoShop.LATE_ORDER + "')").getByText(blocker).click();
+        assertThat(page.locator("pre")).containsText("paid");
+        assertThat(page.locator(".timeline")).containsText(DemoShop.SHIPPING);
+
+        open("/");
+        link("Consumer groups").click();
+        assertThat(page.locator("tr:has-text('shipping') .badge")).hasText("New dead letters");
+        page.setViewportSize(390, 800);
+        assertThat(button("Lag")).isInViewport(new LocatorAssertions.IsInViewportOptions().setRatio(1));
+        page.setViewportSize(1280, 720);
+        link(DemoShop.SHIPPING).click();
+        String since = page.locator(".banner.bad strong").innerText().replace("Making dead letters since ", "");
+        link("Show their causes").click();
+        assertThat(page.locator("tr.expandable").first()).containsText(since);
+        assertThat(page.locator("td.cause").first()).containsText("the parcel weighs 42 kg");
+        assertThat(page.locator("h2 .badge")).hasText(Pattern.compile("^[1-9]\\d*$"));
+
+        console.sample();
+        link("Charts").click();
+        button("6 h").click();
+        assertThat(page.locator(".chart canvas")).hasCount(4);
+        page.locator(".u-over").first().hover();
+        assertThat(page.locator(".u-value").nth(1)).hasText(Pattern.compile("\\d"));
+    }
+
+    @Test
+    void findsAnOrderingKeyAndLinksWhatAMessageWaitsFor() {
+        cluster.createTopic("orders", 1);
+        broker.putGroup(GroupConfig.of("billing").withAttributes(Map.of(PopMode.MAX_INFLIGHT, "1")));
+        for (String id : List.of("FIRST", "SECOND")) {
+            String properties = MessageProperties.format(Map.of(PopMode.ORDERING_KEY, "order-7", MessageProperties.UNIQUE_KEY, id));
+            ConsoleFixture.send(broker, "orders", 0, ("body " + id).getBytes(UTF_8), properties);
+        }
+        broker.call(new PopMessage("billing", "orders", -1, 32, 600_000, 0, 0, true, null, null, false, null));
+
+        open("/messages?topic=orders&by=key&key=order-7");
+        assertThat(page.locator("tr.expandable .clip")).hasText(new String[] {"order-7", "order-7"});
+        page.locator("tr.expandable").last().click();
+        page.locator(".timeline a.mono").click();
+        assertThat(page.locator("pre")).hasText("body FIRST");
+
+        open("/groups/billing");
+        assertThat(link("FIRST")).isVisible();
+    }
+
+    @Test
+    void showsAChangeThatWaitsForADecision() throws Exception {
+        BrokerClient other = cluster.startBroker("broker-b", Map.of());
+        cluster.createTopic("orders", 1);
+        other.putTopic(new TopicConfig("orders", 4, 4, 6, 0, false, "SINGLE_TAG", Map.of()));
+        ConsoleFixture.send(other, "orders", 3, new byte[1], "");
+        cluster.stopBroker("broker-b");
+        await().atMost(ConsoleFixture.TIMEOUT)
+                .until(() -> !Roster.read(cluster.admin).missing(Scope.ALL).isEmpty());
+        new ApiClient(console).expect(200, "PATCH", "/topics/orders", "{'readQueues':2,'writeQueues':2}");
+        cluster.startBroker("broker-b", Map.of());
+
+        open("/");
+
+        assertThat(page.locator(".findings")).containsText("pharos broker resolve broker-b --topic orders --keep");
     }
 
     @Test
@@ -576,6 +680,39 @@ class BrowserTest {
         button("Delete").click();
         submit.click();
         assertThat(page.getByText("No quotas yet")).isVisible();
+    }
+
+    @Test
+    void teamHasItsOwnOverviewAndMenu(@TempDir Path directory) throws Exception {
+        cluster.close();
+        cluster = new ConsoleFixture(directory);
+        cluster.startSecuredBroker("secured", Map.of("innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}"));
+        console = cluster.startSharedConsole(null, "127.0.0.2");
+        url = console.url();
+        ApiClient root = new ApiClient(console);
+        root.expect(200, "POST", "/session", "{'name':'root','password':'root-secret'}");
+        root.expect(200, "POST", "/users", "{'name':'shop','secret':'shop-secret'}");
+        for (String team : List.of("shop", "bank")) {
+            root.expect(200, "POST", "/topics", "{'name':'%s-orders','queues':1}".formatted(team));
+            root.expect(200, "POST", "/groups", "{'name':'%s-billing'}".formatted(team));
+            root.expect(200, "POST", "/groups/" + team + "-billing/pause", "");
+        }
+        for (String resource : List.of("Topic:shop-*", "Group:shop-*")) {
+            root.expect(200, "POST", "/users/shop/entries", "{'resource':'%s','actions':'All'}".formatted(resource));
+        }
+
+        open("/");
+        field("User name").fill("shop");
+        field("Password").fill("shop-secret");
+        page.keyboard().press("Enter");
+        assertThat(page.locator(".findings")).containsText("shop-billing");
+        assertThat(page.locator("td > a.name")).hasText(new String[] {"shop-billing", "shop-orders"});
+        assertThat(page.locator(".sidebar nav a")).hasText(new String[] {"Overview", "Topics", "Consumer groups", "Messages"});
+        assertThat(page.locator("main")).not().containsText("bank");
+        assertThat(page.locator(".banner, a[href*='/brokers']")).hasCount(0);
+        open("/users");
+        assertThat(page.getByText("This page needs the right Get on the cluster.")).isVisible();
+        Assertions.assertThat(root.get("/denials?q=shop").path("denials")).isEmpty();
     }
 
     private void open(String path) {

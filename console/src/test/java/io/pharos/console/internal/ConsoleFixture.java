@@ -3,6 +3,7 @@ package io.pharos.console.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
@@ -12,7 +13,9 @@ import io.pharos.admin.internal.topic.RouteExplainer;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.base.Clock;
+import io.pharos.client.PharosClient;
 import io.pharos.console.internal.auth.SignIn;
+import io.pharos.console.internal.demo.DemoShop;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -129,6 +132,14 @@ final class ConsoleFixture implements AutoCloseable {
         return servers.addBroker(name, "namesrvAddr=")
                 .start(Settings.of(settings))
                 .address();
+    }
+
+    /** Starts the traffic of {@code pharos standalone --demo}. */
+    void openShop() {
+        String nameServer = servers.namesrvAddr();
+        DemoShop shop =
+                DemoShop.start(PharosAdmin.builder(nameServer), PharosClient.builder(nameServer), Clock.system());
+        cleanup.push(shop::close);
     }
 
     void stopBroker(String name) {

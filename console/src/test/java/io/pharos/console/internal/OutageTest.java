@@ -3,9 +3,11 @@ package io.pharos.console.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.protocol.broker.SendBack;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ class OutageTest {
     private ConsoleFixture cluster;
     private BrokerClient first;
     private BrokerClient second;
+    private Console console;
     private ApiClient api;
 
     @BeforeEach
@@ -33,7 +36,8 @@ class OutageTest {
             ConsoleFixture.send(broker, "orders", "old");
             ConsoleFixture.commit(broker, "billing", "orders", 0);
         }
-        api = new ApiClient(cluster.startConsole());
+        console = cluster.startConsole();
+        api = new ApiClient(console);
     }
 
     @AfterEach
@@ -75,6 +79,61 @@ class OutageTest {
         assertThat(first.offsets().get("billing", "orders", 0)).isZero();
     }
 
+    private JsonNode latest(String path) throws Exception {
+        JsonNode points = api.get(path).get("points");
+        return points.get(points.size() - 1);
+    }
+
+    @Test
+    void chartsSumTheBrokersAndForgetARecreatedTopic() throws Exception {
+        console.sample();
+        ConsoleFixture.makeDeadLetter(first, "billing", ConsoleFixture.send(first, "orders", "poison"));
+        second.call(new SendBack(ConsoleFixture.send(second, "orders", "again").physicalOffset(), "billing", 18, null, null, false, 16));
+        console.sample();
+
+        for (String path : List.of("/history", "/groups/billing/history", "/topics/orders/history")) {
+            assertThat(latest(path).get("lag").asLong()).as(path).isEqualTo(4);
+            assertThat(latest(path).get("ageMillis").asLong()).as(path).isPositive();
+            for (String rate : List.of("retriesPerSecond", "deadLettersPerSecond")) {
+                assertThat(api.get(path).findValues(rate)).as(path + rate).anyMatch(value -> value.asDouble() > 0);
+            }
+        }
+        assertThat(api.get("/topics/orders/history").findValues("producedPerSecond"))
+                .anyMatch(value -> value.asDouble() > 0);
+
+        api.expect(200, "DELETE", "/topics/orders", "");
+        cluster.createTopic("orders", 1);
+        console.sample();
+        assertThat(api.get("/topics/orders/history").findValues("lag"))
+                .isNotEmpty()
+                .allMatch(lag -> lag.asLong() == 0);
+    }
+
+    @Test
+    void listsHaveSizesAndPendingLettersOfAllBrokers() throws Exception {
+        cluster.createTopic("empty", 1);
+        ConsoleFixture.commit(first, "audit", "orders", 0);
+        for (BrokerClient broker : List.of(first, first, second)) {
+            ConsoleFixture.makeDeadLetter(broker, "billing", ConsoleFixture.send(broker, "orders", "poison"));
+        }
+        JsonNode letters = api.get("/groups/billing/dead-letters").get("messages");
+
+        assertThat(api.get("/topics?sort=bytes").at("/topics/0/size/messages").asLong()).isEqualTo(5);
+        assertThat(api.get("/topics/orders").at("/size/bytes").asLong()).isGreaterThan(500);
+        assertThat(api.get("/topics?reverse=true").findValuesAsText("name")).containsExactly("orders", "empty");
+        assertThat(api.get("/groups?sort=letters").findValuesAsText("pending")).containsExactly("3", "0");
+        assertThat(api.get("/groups?state=attention").findValuesAsText("name")).containsExactly("billing");
+        assertThat(api.get("/groups/billing").at("/group/deadLetters/oldest"))
+                .isEqualTo(letters.at("/0/storeTime"));
+
+        api.expect(200, "POST", "/groups/billing/dead-letters/drop", "{'ids':['%s']}".formatted(letters.at("/2/offsetId").asText()));
+        assertThat(api.get("/groups/billing").at("/group/deadLetters/newest"))
+                .isEqualTo(letters.at("/1/storeTime"));
+        api.expect(200, "POST", "/groups/billing/dead-letters/resend", "");
+        assertThat(api.get("/groups").findValuesAsText("pending")).containsExactly("0", "0");
+        assertThat(api.get("/groups").findValuesAsText("growing")).containsOnly("false");
+    }
+
     @Test
     void deadGroupIsNamedAndMakesTheTotalLagUnknown() throws Exception {
         cluster.stopBroker("b");
@@ -89,10 +148,16 @@ class OutageTest {
                 "/groups",
                 "/groups/billing",
                 "/groups/billing/dead-letters",
+                "/groups/billing/history",
                 "/storage",
                 "/quotas")) {
             assertThat(api.get(path).at("/failures/0/target").asText()).as(path).isEqualTo("b");
         }
+        console.sample();
+        console.sample();
+        assertThat(latest("/groups/billing/history").toString()).contains("\"complete\":false", "\"lag\":1,");
+        assertThat(api.get("/topics").at("/topics/0/size").isNull()).isTrue();
+        assertThat(api.get("/groups").at("/groups/0/deadLetters").isNull()).isTrue();
         assertThat(api.get("/samples").at("/samples/0/lag").isNull()).isTrue();
         assertThat(api.get("/cluster").at("/cluster/brokers/1/sends/status").asText())
                 .isEqualTo("group_down");

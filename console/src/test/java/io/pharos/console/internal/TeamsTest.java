@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.Scope;
@@ -21,6 +22,8 @@ import io.pharos.console.internal.auth.UsersFile;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.SetRequestMode;
+import io.pharos.protocol.internal.group.GetActivity;
+import io.pharos.protocol.internal.storage.GetInventory;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
@@ -167,6 +170,52 @@ class TeamsTest {
 
         root.expect(200, "PATCH", "/users/shop", "{'enabled':false}");
         assertThat(body(shop, "POST", "/topics/shop-orders/scan")).doesNotContain("body of shop");
+    }
+
+    @Test
+    void teamSeesNoSeriesLettersOrFindingsOfAnother() throws Exception {
+        ConsoleFixture.commit(broker, "bank-reports", "shop-orders", 0);
+        for (String group : List.of("shop-billing", "bank-billing")) {
+            root.expect(200, "POST", "/groups/" + group + "/pause", "");
+        }
+        console.sample();
+        console.sample();
+        ApiClient shop = login("shop");
+
+        assertThat(List.of(latestLag(root, ""), latestLag(root, "/topics/shop-orders"))).containsExactly(3L, 2L);
+        assertThat(List.of(latestLag(shop, ""), latestLag(shop, "/groups/shop-billing"), latestLag(shop, "/topics/shop-orders")))
+                .containsExactly(1L, 1L, 0L);
+        assertThat(shop.get("/groups").findValuesAsText("pending")).containsExactly("1");
+        assertThat(shop.get("/doctor").toString()).contains("shop-billing").doesNotContain("bank");
+        assertThat(root.get("/doctor").toString()).contains("bank-billing");
+        assertThat(shop.get("/access").get("cluster").asBoolean()).isFalse();
+        assertThat(root.get("/denials").path("denials").findValuesAsText("user")).doesNotContain("shop", "servers");
+        AdminClient view = cluster.admin.viewOf(new Credential("shop", "shop-secret"));
+        assertThat(view.read(broker.ref().address(), new GetInventory(), GetInventory.Answer::decode).toString())
+                .contains("shop-orders", "shop-billing")
+                .doesNotContain("bank");
+        assertThatThrownBy(() -> view.call(broker.ref().address(), new GetActivity())).hasMessageContaining("no permission");
+        shop.expect(403, "GET", "/groups/bank-billing/history", "");
+        shop.expect(403, "GET", "/topics/bank-orders/history", "");
+
+        grant("bank", "Cluster:DefaultCluster", "Get");
+        assertThat(login("bank").get("/access").get("cluster").asBoolean()).isTrue();
+    }
+
+    private static long latestLag(ApiClient api, String subject) throws Exception {
+        JsonNode points = api.get(subject + "/history").get("points");
+        return points.get(points.size() - 1).get("lag").asLong();
+    }
+
+    @Test
+    void consoleWithoutTheRightForChartsSaysSoAndDoesNotKeepAsking() throws Exception {
+        Console limited = cluster.startConsoleAs("shop");
+        for (int i = 0; i < 3; i++) {
+            limited.sample();
+        }
+
+        assertThat(root.get("/denials?q=shop").findValuesAsText("count")).containsExactly("1");
+        assertThat(new ApiClient(limited).get("/history").get("failures").toString()).contains("no permission");
     }
 
     @Test

@@ -5,14 +5,17 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
+import io.pharos.base.EventLoop;
 import io.pharos.console.internal.auth.ClusterUsers;
+import io.pharos.console.internal.history.History;
+import io.pharos.console.internal.history.Sampler;
 import io.pharos.console.internal.http.Router;
 import io.pharos.console.internal.http.Routes;
 import io.pharos.protocol.auth.Credential;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
-/** All API routes that use the cluster. Nothing runs in the background except drains, so an idle console costs nothing. */
+/** All API routes that use the cluster. Only drains and the samples for charts run in the background. */
 public final class ClusterApi implements AutoCloseable {
     private static final int MAX_USERS = 200;
     private static final Duration USER_IDLE = Duration.ofMinutes(15);
@@ -26,6 +29,12 @@ public final class ClusterApi implements AutoCloseable {
     private final AdminClient writer;
 
     private final Drains drains;
+    private final History history;
+    private final Sampler sampler;
+    private final EventLoop sampling = new EventLoop("console-history");
+
+    /** The reads with the console's own credential. */
+    private final Snapshots shared;
 
     /** A search holds up to 24 Mi characters of bodies, and {@code standalone} shares its heap with the broker. */
     private final Semaphore searches = new Semaphore(1, true);
@@ -40,6 +49,9 @@ public final class ClusterApi implements AutoCloseable {
         reader = new AdminClient(config, clock, probeTimeout);
         writer = new AdminClient(config, clock);
         drains = new Drains(writer);
+        history = new History(clock);
+        sampler = new Sampler(reader, history);
+        shared = new Snapshots(reader);
         byUser = Caffeine.newBuilder()
                 .ticker(clock::monotonicNanos)
                 .expireAfterAccess(USER_IDLE)
@@ -52,7 +64,13 @@ public final class ClusterApi implements AutoCloseable {
     }
 
     public void register(Router router) {
-        router.serve(routes(reader, writer, config), this::routesOf);
+        router.serve(routes(reader, writer, config, shared), this::routesOf);
+        sampler.start(sampling);
+    }
+
+    /** Takes a sample for the charts now, in addition to the periodic ones. */
+    public void sample() {
+        sampler.sample();
     }
 
     private Routes routesOf(Credential user) {
@@ -60,7 +78,8 @@ public final class ClusterApi implements AutoCloseable {
         if (known != null && known.credential.matches(user)) {
             return known.routes;
         }
-        Routes routes = routes(reader.viewOf(user), writer.actingAs(user), config.signedBy(user));
+        AdminClient view = reader.viewOf(user);
+        Routes routes = routes(view, writer.actingAs(user), config.signedBy(user), new Snapshots(view));
         // A drain runs with the console's credential, and begins at the name servers, which may trust its address.
         routes.forbid(
                 "/api/brokers/{broker}/drain",
@@ -69,12 +88,15 @@ public final class ClusterApi implements AutoCloseable {
         return routes;
     }
 
-    private Routes routes(AdminClient reader, AdminClient writer, AdminConfig config) {
+    private Routes routes(AdminClient reader, AdminClient writer, AdminConfig config, Snapshots snapshots) {
         Routes routes = new Routes();
-        Snapshots snapshots = new Snapshots(reader);
-        routes.afterChange(snapshots::invalidate);
+        routes.afterChange(() -> {
+            snapshots.invalidate();
+            shared.findings.invalidate();
+        });
         routes.reportMissing(snapshots.deadGroups::get);
-        new OverviewApi(snapshots, reader.clock()).register(routes);
+        new OverviewApi(snapshots, new TeamFindings(shared, history), reader.clock()).register(routes);
+        new HistoryApi(reader, snapshots, history).register(routes);
         new TopicApi(reader, writer, snapshots).register(routes);
         new RepairApi(writer).register(routes);
         new GroupApi(reader, writer, snapshots).register(routes);
@@ -93,5 +115,7 @@ public final class ClusterApi implements AutoCloseable {
         drains.close();
         reader.close();
         writer.close();
+        // A running sample has ended with its client.
+        sampling.close();
     }
 }

@@ -7,7 +7,6 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.group.GroupPauses;
-import io.pharos.admin.internal.group.GroupSelection;
 import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.group.QueueAges;
@@ -17,10 +16,8 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.console.internal.http.ApiException;
 import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +34,7 @@ final class GroupApi {
     }
 
     void register(Routes routes) {
-        routes.read("/api/groups", this::list);
+        routes.read("/api/groups", new GroupList(snapshots)::read);
         routes.read("/api/groups/{group}", this::describe);
         routes.read(
                 "/api/groups/{group}/reset",
@@ -101,34 +98,12 @@ final class GroupApi {
         return new LaneAdmin(writer).setClosed(scope(input.allow("cluster")), input.path("group"), closed);
     }
 
-    private Object list(Input input) {
-        boolean all = input.allow("q", "all", "offset", "limit", "sort", "state", "minLag", "minAgeSeconds")
-                .flag("all");
-        GroupSelection selection = new GroupSelection(
-                Objects.requireNonNullElse(input.choice("sort", GroupSelection.Sort.class), GroupSelection.Sort.NAME),
-                input.choice("state", GroupSelection.State.class),
-                Objects.requireNonNullElse(input.offset("minLag"), 0L),
-                Duration.ofSeconds(input.integer("minAgeSeconds", 0, Integer.MAX_VALUE, 0)));
-        if (!selection.equals(GroupSelection.ALL)) {
-            Partial<List<GroupAdmin.Summary>> groups = (all ? snapshots.allGroups : snapshots.userGroups).get();
-            Listing<GroupAdmin.Summary> selected =
-                    Listing.of(input, selection.apply(groups.value()), GroupAdmin.Summary::name);
-            return selected.report("groups", new Partial<>(selected.page(), groups.failures()));
-        }
-        Partial<List<String>> names = snapshots.groupNames.get();
-        Listing<String> listing = Listing.of(
-                input,
-                names.value().stream()
-                        .filter(name -> all || !ResourceNames.isSystemGroup(name))
-                        .toList(),
-                name -> name);
-        // Members and lag cost requests for each group, so only those of this page are read.
-        return listing.report(
-                "groups", snapshots.groups(Set.copyOf(listing.page())).plus(names.failures()));
-    }
-
     private Object describe(Input input) {
-        return Routes.report("group", QueueAges.describe(reader, Scope.ALL, input.path("group")));
+        String name = input.path("group");
+        return Routes.report(
+                "group",
+                QueueAges.describe(reader, Scope.ALL, name)
+                        .map(group -> snapshots.inventory.get().withLetters(group, name)));
     }
 
     private List<Outcome> reset(Input input) {

@@ -24,6 +24,8 @@ import io.pharos.console.internal.http.ApiException;
 import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -48,15 +50,25 @@ final class MessageApi {
     }
 
     void register(Routes routes) {
-        routes.read("/api/topics/{topic}/messages", input -> searches.run(() -> find(input)));
-        routes.read("/api/topics/{topic}/trace", input -> searches.run(() -> trace(input)));
+        routes.read("/api/topics/{topic}/messages", input -> search(() -> find(input)));
+        routes.read("/api/topics/{topic}/trace", input -> search(() -> trace(input)));
         routes.readByPost("/api/topics/{topic}/tail", input -> searches.run(() -> tail(input)));
-        routes.readByPost("/api/topics/{topic}/scan", input -> searches.run(() -> scan(input)));
+        routes.readByPost("/api/topics/{topic}/scan", input -> search(() -> scan(input)));
         routes.change(HandlerType.POST, "/api/topics/{topic}/messages", this::send);
         new DeadLetterApi(reader, writer, searches).register(routes);
     }
 
-    private Object find(Input input) {
+    /** The response's {@code warnings} say what a search has not covered. */
+    private Object search(Supplier<Map<String, Object>> search) {
+        List<String> warnings = new ArrayList<>();
+        return searches.run(() -> {
+            Map<String, Object> fields = new LinkedHashMap<>(AdminClient.collectingWarnings(warnings, search::get));
+            fields.put("warnings", warnings);
+            return fields;
+        });
+    }
+
+    private Map<String, Object> find(Input input) {
         input.allow("id", "key", "from", "to", "limit");
         MessageFinder finder = new MessageFinder(reader);
         String topic = input.path("topic");
@@ -86,7 +98,7 @@ final class MessageApi {
                 MessagePreview::of);
     }
 
-    private Object scan(Input input) {
+    private Map<String, Object> scan(Input input) {
         input.allow("from", "to", "positions", "backward", "tag", "key", "property", "text", "limit");
         MessageFilter filter = Input.at(
                 "property",
@@ -110,7 +122,7 @@ final class MessageApi {
         return fields;
     }
 
-    private Object trace(Input input) {
+    private Map<String, Object> trace(Input input) {
         input.allow("id", "key");
         if (input.has("id") == input.has("key")) {
             throw ApiException.invalid("id", "give either id or key");
@@ -159,7 +171,7 @@ final class MessageApi {
         }
     }
 
-    static Object report(Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
+    static Map<String, Object> report(Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
         return Routes.report(
                 "messages",
                 found.map(messages ->

@@ -19,13 +19,14 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Servers, findings, and the history of rates and lag. */
+/** Servers, findings, and the latest rates and lag. */
 final class OverviewApi {
     private static final Duration HISTORY = Duration.ofMinutes(15);
 
     private static final int MAX_SAMPLES = (int) HISTORY.dividedBy(Snapshots.MAX_AGE);
 
     private final Snapshots snapshots;
+    private final TeamFindings teams;
     private final Clock clock;
     private final Deque<Sample> history = new ArrayDeque<>();
     private final Snapshot<List<Sample>> samples;
@@ -62,7 +63,8 @@ final class OverviewApi {
         }
     }
 
-    OverviewApi(Snapshots snapshots, Clock clock) {
+    OverviewApi(Snapshots snapshots, TeamFindings teams, Clock clock) {
+        this.teams = teams;
         this.snapshots = snapshots;
         this.clock = clock;
         samples = new Snapshot<>(clock, Snapshots.MAX_AGE, this::addSample);
@@ -70,7 +72,8 @@ final class OverviewApi {
 
     void register(Routes routes) {
         routes.read("/api/cluster", input -> describe(snapshots.cluster.get()));
-        routes.read("/api/doctor", input -> Map.of("findings", snapshots.findings.get()));
+        routes.read("/api/access", input -> Map.of("cluster", snapshots.seesCluster()));
+        routes.read("/api/doctor", input -> Map.of("findings", snapshots.seesCluster() ? snapshots.findings.get() : teams.of(snapshots)));
         routes.read("/api/samples", input -> Map.of("samples", samples.get()));
     }
 

@@ -39,9 +39,13 @@ final class QuotaApi {
     }
 
     private Object list(Input input) {
-        input.allow("q", "offset", "limit");
+        input.allow("q", "offset", "limit", "sort", "reverse");
         Partial<List<QuotaAdmin.Entry>> found = reader.list(Scope.ALL);
-        Listing<QuotaAdmin.Entry> listing = Listing.of(input, found.value(), QuotaAdmin.Entry::name);
+        List<QuotaAdmin.Entry> sorted = new Ordering<QuotaAdmin.Entry>()
+                .asGiven("kind")
+                .byText("name", QuotaAdmin.Entry::name)
+                .apply(input, found.value());
+        Listing<QuotaAdmin.Entry> listing = Listing.of(input, sorted, QuotaAdmin.Entry::name);
         return listing.report("quotas", new Partial<>(listing.page(), found.failures()));
     }
 

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.doctor.Doctor;
 import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.admin.internal.group.GroupAdmin;
@@ -12,7 +13,11 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
+import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.view.OwnView;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,16 +38,20 @@ final class Snapshots {
     final Snapshot<Partial<List<GroupAdmin.Summary>>> userGroups;
     final Snapshot<Partial<List<GroupAdmin.Summary>>> allGroups;
     final Snapshot<List<Finding>> findings;
+    final Snapshot<Inventory> inventory;
 
     /** The members that are down. */
     final Snapshot<List<Outcome>> deadGroups;
 
     private final AdminClient client;
+    private final Snapshot<Boolean> hasClusterRight;
     private final Cache<Set<String>, Snapshot<Partial<List<GroupAdmin.Summary>>>> groupPages =
             Caffeine.newBuilder().maximumSize(MAX_GROUP_PAGES).build();
 
     Snapshots(AdminClient client) {
         this.client = client;
+        hasClusterRight = new Snapshot<>(client.clock(), MAX_AGE, () -> hasClusterRight(client));
+        inventory = new Snapshot<>(client.clock(), MAX_AGE, () -> Inventory.read(client));
         cluster = new Snapshot<>(client.clock(), MAX_AGE, () -> ClusterSnapshot.read(client));
         userTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, false));
         allTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, true));
@@ -63,8 +72,27 @@ final class Snapshots {
                 .get();
     }
 
+    /** False for a user of the cluster that may see only some groups and topics. */
+    boolean seesCluster() {
+        return !client.hasOwnView() || hasClusterRight.get();
+    }
+
+    /** Brokers reduce a query for a change only if its user lacks that right, and they record no denial for it. */
+    private static boolean hasClusterRight(AdminClient client) {
+        Request query = new OwnView(new GetBrokerRuntimeInfo(), OwnView.Purpose.CHANGE);
+        Collection<Boolean> isWhole = Survey.of(
+client,                        Scope.ALL,
+                        broker -> broker.call(query)
+                                        .ext()
+                                        .get(OwnView.FIELD)
+                                == null)
+                .value()
+                .values();
+        return !isWhole.isEmpty() && !isWhole.contains(false);
+    }
+
     void invalidate() {
-        Stream.<Snapshot<?>>of(cluster, userTopics, allTopics, groupNames, userGroups, allGroups, findings, deadGroups)
+        Stream.<Snapshot<?>>of(cluster, userTopics, allTopics, groupNames, userGroups, allGroups, findings, inventory, deadGroups)
                 .forEach(Snapshot::invalidate);
         groupPages.invalidateAll();
     }

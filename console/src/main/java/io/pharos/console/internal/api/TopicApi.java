@@ -5,6 +5,7 @@ import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -19,7 +20,9 @@ import io.pharos.console.internal.http.Routes;
 import io.pharos.protocol.frame.Quoted;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The routes under {@code /api/topics}, except those for messages. */
@@ -40,9 +43,7 @@ final class TopicApi {
 
     void register(Routes routes) {
         routes.read("/api/topics", this::list);
-        routes.read(
-                "/api/topics/{topic}",
-                input -> Routes.report("brokers", new TopicAdmin(reader).describe(Scope.ALL, input.path("topic"))));
+        routes.read("/api/topics/{topic}", input -> describe(input.path("topic")));
         routes.read(
                 "/api/topics/{topic}/route",
                 input -> Routes.report("nameServers", RouteExplainer.explain(reader, input.path("topic"))));
@@ -57,11 +58,30 @@ final class TopicApi {
     }
 
     private Object list(Input input) {
-        input.allow("q", "all", "offset", "limit");
+        input.allow("q", "all", "offset", "limit", "sort", "reverse");
         Partial<List<TopicAdmin.Summary>> found =
                 (input.flag("all") ? snapshots.allTopics : snapshots.userTopics).get();
-        Listing<TopicAdmin.Summary> listing = Listing.of(input, found.value(), TopicAdmin.Summary::name);
-        return listing.report("topics", new Partial<>(listing.page(), found.failures()));
+        Inventory inventory = snapshots.inventory.get();
+        Function<TopicAdmin.Summary, Inventory.Size> size =
+                topic -> Objects.requireNonNullElse(inventory.sizeOf(topic.name()), Inventory.Size.EMPTY);
+        List<TopicAdmin.Summary> sorted = new Ordering<TopicAdmin.Summary>()
+                .byText("name", TopicAdmin.Summary::name)
+                .byNumber("messages", topic -> size.apply(topic).messages())
+                .byNumber("bytes", topic -> size.apply(topic).bytes())
+                .byNumber("readQueues", TopicAdmin.Summary::readQueues)
+                .byNumber("writeQueues", TopicAdmin.Summary::writeQueues)
+                .apply(input, found.value());
+        Listing<TopicAdmin.Summary> listing = Listing.of(input, sorted, TopicAdmin.Summary::name);
+        return listing.report(
+                "topics",
+                found.map(all -> listing.page().stream()
+                        .map(topic -> inventory.withSize(ResultJson.components(topic), topic.name()))
+                        .toList()));
+    }
+
+    private Object describe(String topic) {
+        Map<String, Object> fields = Routes.report("brokers", new TopicAdmin(reader).describe(Scope.ALL, topic));
+        return snapshots.inventory.get().withSize(fields, topic);
     }
 
     private List<Outcome> create(Input input) {

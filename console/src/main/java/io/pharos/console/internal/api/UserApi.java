@@ -71,9 +71,14 @@ final class UserApi {
     }
 
     private Object list(Input input) {
-        input.allow("q", "offset", "limit");
+        input.allow("q", "offset", "limit", "sort", "reverse");
         Partial<List<User>> found = reader.users(Scope.ALL);
-        Listing<User> listing = Listing.of(input, found.value(), User::name);
+        List<User> sorted = new Ordering<User>()
+                .byText("name", User::name)
+                .byText("source", User::source)
+                .byNumber("entries", user -> user.entries().size())
+                .apply(input, found.value());
+        Listing<User> listing = Listing.of(input, sorted, User::name);
         return listing.report(
                 "users", new Partial<>(listing.page().stream().map(Summary::of).toList(), found.failures()));
     }
@@ -111,10 +116,16 @@ final class UserApi {
     }
 
     private Object denials(Input input) {
-        input.allow("q", "offset", "limit");
+        input.allow("q", "offset", "limit", "sort", "reverse");
         Partial<List<AccessAdmin.Denial>> found = reader.denials(Scope.ALL);
+        List<AccessAdmin.Denial> sorted = new Ordering<AccessAdmin.Denial>()
+                .byNumber("last", denial -> denial.last().toEpochMilli())
+                .byText("user", AccessAdmin.Denial::user)
+                .byText("resource", AccessAdmin.Denial::resource)
+                .byNumber("count", AccessAdmin.Denial::count)
+                .apply(input, found.value());
         Listing<AccessAdmin.Denial> listing =
-                Listing.of(input, found.value(), denial -> denial.user() + " " + denial.resource());
+                Listing.of(input, sorted, denial -> denial.user() + " " + denial.resource());
         return listing.report("denials", new Partial<>(listing.page(), found.failures()));
     }
 

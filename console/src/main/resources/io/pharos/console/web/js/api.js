@@ -19,6 +19,11 @@ export const Session = createContext(/** @type {Api.User} */ ({ name: null, role
 
 export const useIsOperator = () => useContext(Session).role === "operator";
 
+/** Whether the user may see the whole cluster, and not only some topics and groups. */
+export const SeesCluster = createContext(true);
+
+export const useSeesCluster = () => useContext(SeesCluster);
+
 /** @param {unknown} failure */
 export const asError = (failure) => (failure instanceof Error ? failure : new Error(String(failure)));
 

@@ -3,7 +3,7 @@ import { t } from "./i18n.js";
 import { language } from "./preferences.js";
 
 /** @param {number} value */
-export const number = (value) => value.toLocaleString(language());
+export const number = (value) => value.toLocaleString(language(), { maximumFractionDigits: 1 });
 
 /**
  * Formats a value that may be unknown.

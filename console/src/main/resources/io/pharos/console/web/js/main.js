@@ -1,6 +1,7 @@
 import { h, render } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { ApiError, request, Session } from "./api.js";
+import { ApiError, request, SeesCluster, Session, useResource } from "./api.js";
+import { t } from "./i18n.js";
 import { Broker } from "./pages/broker.js";
 import { Brokers } from "./pages/brokers.js";
 import { Group } from "./pages/group.js";
@@ -10,17 +11,22 @@ import { Messages } from "./pages/messages.js";
 import { Overview } from "./pages/overview.js";
 import { Quotas } from "./pages/quotas.js";
 import { StoragePage } from "./pages/storage.js";
+import { TeamOverview } from "./pages/team-overview.js";
 import { Topic } from "./pages/topic.js";
 import { Topics } from "./pages/topics.js";
 import { User } from "./pages/user.js";
 import { Users } from "./pages/users.js";
 import { applyPreferences } from "./preferences.js";
-import { followLink, navigate, segments } from "./router.js";
-import { Shell } from "./ui/shell.js";
-import { errorState } from "./ui/states.js";
+import { followLink, segments } from "./router.js";
+import { CLUSTER_SECTIONS, Shell } from "./ui/shell.js";
+import { emptyState, errorState, loading } from "./ui/states.js";
 
-function page() {
+/** @param {boolean} seesCluster */
+function page(seesCluster) {
     const [section, name, tab] = segments();
+    if (!seesCluster && CLUSTER_SECTIONS.includes(section)) {
+        return emptyState("users", t("No access"), t("This page needs the right Get on the cluster."));
+    }
     switch (section) {
         case "topics":
             return name ? h(Topic, { key: name, name, tab }) : h(Topics, null);
@@ -37,17 +43,21 @@ function page() {
         case "messages":
             return h(Messages, null);
         default:
-            return h(Overview, null);
+            return h(seesCluster ? Overview : TeamOverview, null);
     }
 }
 
-/**
- * The overview needs a right on the whole cluster, so a user of the cluster begins with its groups.
- * @param {Api.User} user
- */
-function enter(user) {
-    if (user.clusterUser && location.pathname === "/") navigate("/groups", true);
-    return user;
+/** @param {{user: Api.User}} props */
+function SignedIn({ user }) {
+    /** @type {Resource<{cluster: boolean}>} */
+    const { data, error } = useResource(user.clusterUser ? "/access" : null, { intervalMillis: 60_000 });
+    const seesCluster = !user.clusterUser || data?.cluster === true;
+    const content = !user.clusterUser || data ? page(seesCluster) : error ? errorState(error) : loading();
+    return h(
+        Session.Provider,
+        { value: user },
+        h(SeesCluster.Provider, { value: seesCluster }, h(Shell, null, content)),
+    );
 }
 
 /** @param {{initialUser: Api.User | null}} props */
@@ -61,14 +71,12 @@ function App({ initialUser }) {
         addEventListener("pharos:logged-out", () => setUser(null));
         addEventListener("click", followLink);
     }, []);
-    return user
-        ? h(Session.Provider, { value: user }, h(Shell, null, page()))
-        : h(Login, { onLogin: (known) => setUser(enter(known)) });
+    return user ? h(SignedIn, { user }) : h(Login, { onLogin: setUser });
 }
 
 applyPreferences();
 request("GET", "/session").then(
-    (user) => render(h(App, { initialUser: enter(user) }), document.body),
+    (user) => render(h(App, { initialUser: user }), document.body),
     (error) =>
         render(
             error instanceof ApiError && error.status === 401 ? h(App, { initialUser: null }) : errorState(error),

@@ -1,4 +1,5 @@
 import { h } from "preact";
+import { useEffect, useRef } from "preact/hooks";
 import { ApiError, refresh, useResource } from "../api.js";
 import { el } from "../dom.js";
 import { toInputValue, toInstant } from "../format.js";
@@ -7,10 +8,11 @@ import { navigate, path, query, withQuery } from "../router.js";
 import { FieldError, field, valuesOf } from "../ui/form.js";
 import { icon } from "../ui/icons.js";
 import { tabs } from "../ui/parts.js";
-import { emptyState, loaded } from "../ui/states.js";
+import { banner, emptyState, loaded } from "../ui/states.js";
 import { Pager } from "./pager.js";
 import { LIMIT, MessageTable } from "./table.js";
 import { Tail } from "./tail.js";
+import { Waits } from "./waits.js";
 
 const DEFAULT_RANGE_MILLIS = 3_600_000;
 
@@ -23,7 +25,13 @@ const urlOf = (fields) => withQuery(location.pathname, { topic: query("topic"), 
 /** @param {keyof typeof FIELDS} by */
 function inputs(by) {
     if (by === "id") return field({ name: "id", label: t("Message ID or offset ID"), initial: query("id") });
-    if (by === "key") return field({ name: "key", label: t("Key"), initial: query("key") });
+    if (by === "key")
+        return field({
+            name: "key",
+            label: t("Key"),
+            hint: t("A search key or an ordering key."),
+            initial: query("key"),
+        });
     /** @type {(name: string, label: string, time: string | number) => Children} */
     const timeField = (name, label, time) =>
         field({ name, label, type: "datetime-local", initial: time && toInputValue(time), attributes: { step: 1 } });
@@ -38,22 +46,23 @@ function inputs(by) {
 }
 
 /** @param {Api.Messages} found */
-function results({ messages }) {
+function results({ messages, failures, warnings = [] }) {
+    const gaps = warnings.length > 0 && banner("warn", t("The search is incomplete"), ...warnings);
     if (messages.length === 0) {
-        return el(
-            "div.card",
-            emptyState(
-                "search",
-                t("No matching message"),
-                t("Check the topic and the search. Expired messages cannot be found."),
-            ),
-        );
+        const hint = t("Check the topic and the search. Expired messages cannot be found.");
+        const title =
+            gaps || failures.length > 0 ? t("No match in the part that was searched") : t("No matching message");
+        return [gaps, el("div.card", emptyState("search", title, hint))];
     }
-    return el(
-        "div.card",
-        h(MessageTable, { messages, expanded: messages.length === 1 }),
-        messages.length === LIMIT && el("div.card-footer", t("Showing the oldest {0}.", LIMIT)),
-    );
+    return [
+        gaps,
+        el(
+            "div.card",
+            h(MessageTable, { messages, expanded: messages.length === 1 }),
+            messages.length === LIMIT &&
+                el("div.card-footer", t("Showing only {0}. To see all, search by time.", LIMIT)),
+        ),
+    ];
 }
 
 /** @param {{topic: string, by: keyof typeof FIELDS}} props */
@@ -79,15 +88,20 @@ function Search({ topic, by }) {
         if (url === location.pathname + location.search) refresh();
         else navigate(url);
     };
+    const form = useRef(/** @type {HTMLFormElement | null} */ (null));
+    useEffect(() => {
+        if (!started && by !== "time") form.current?.querySelector("input")?.focus();
+    }, []);
     const atField = resource.error instanceof ApiError && FIELDS[by].includes(resource.error.field ?? "");
     return el(
         "div.stack",
         el(
             by === "time" ? "form.inline-form.compact" : "form.inline-form",
-            { key: location.search, onSubmit },
+            { key: location.search, ref: form, onSubmit },
             h(FieldError.Provider, { value: resource.error }, inputs(by)),
             el("button.button.primary", { type: "submit" }, icon("search"), t("Find")),
         ),
+        by === "key" && !!resource.data?.messages.length && h(Waits, { topic, sought: criteria.key }),
         started &&
             !atField &&
             (by === "time"

@@ -77,6 +77,7 @@ export function Pager({ topic, criteria }) {
     const button = (label, onClick, disabled) =>
         el("button.button.small", { type: "button", onClick, disabled }, label);
     const { messages, running, error } = view;
+    const isWhole = view.remaining === 0 && view.failures.length === 0;
     return el(
         "div.stack",
         error && banner("bad", error.message),
@@ -90,6 +91,14 @@ export function Pager({ topic, criteria }) {
         ),
         messages.length > 0
             ? el("div.card", h(MessageTable, { messages, expanded: !running && messages.length === 1 }))
-            : !running && !error && el("div.card", emptyState("search", t("No matching message"))),
+            : !running &&
+                  !error &&
+                  el(
+                      "div.card",
+                      emptyState(
+                          "search",
+                          isWhole ? t("No matching message") : t("No match in the part that was searched"),
+                      ),
+                  ),
     );
 }

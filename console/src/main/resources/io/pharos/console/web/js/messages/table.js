@@ -3,23 +3,17 @@ import { useState } from "preact/hooks";
 import { el } from "../dom.js";
 import { bytes, dateTime, none, number } from "../format.js";
 import { t } from "../i18n.js";
-import { withQuery } from "../router.js";
 import { icon } from "../ui/icons.js";
 import { badge } from "../ui/parts.js";
 import { cells, tableHead } from "../ui/table.js";
 import { Body } from "./body.js";
+import { messageUrl } from "./links.js";
 import { Timeline } from "./timeline.js";
 
 /** The API's default number of messages in a response. */
 export const LIMIT = 50;
 
 const PREVIEW_CHARS = 200;
-
-/**
- * @param {string} topic
- * @param {string} id
- */
-export const messageUrl = (topic, id) => withQuery("/messages", { topic, by: "id", id });
 
 /** @param {[string, Children][]} entries */
 const facts = (entries) =>
@@ -53,30 +47,36 @@ function details(message) {
     );
 }
 
-/** @returns {Column<Api.Message>[]} */
-const columns = () => [
-    { title: t("Stored"), class: "nowrap time", cell: (message) => dateTime(message.storeTime) },
-    { title: t("Queue"), class: "nowrap", cell: (message) => `${message.broker} / ${message.queueId}` },
-    {
+/** @param {string | undefined} text */
+const clipped = (text) => (text ? el("span.clip", { title: text }, text) : none());
+
+/** @returns {Record<"stored" | "queue" | "offset" | "tag" | "keys" | "body" | "size", Column<Api.Message>>} */
+export const messageColumns = () => ({
+    stored: { title: t("Stored"), class: "stored time", cell: (message) => dateTime(message.storeTime) },
+    queue: { title: t("Queue"), class: "nowrap wide", cell: (message) => `${message.broker} / ${message.queueId}` },
+    offset: {
         title: t("Offset"),
-        class: "number",
+        class: "number wide",
         cell: (message) => (message.waiting ? badge("info", t("waiting")) : number(message.offset)),
     },
-    { title: t("Tag"), cell: ({ properties }) => (properties.TAGS ? el("span.chip.clip", properties.TAGS) : none()) },
-    { title: t("Keys"), cell: ({ properties }) => (properties.KEYS ? el("span.clip", properties.KEYS) : none()) },
-    {
+    tag: {
+        title: t("Tag"),
+        cell: ({ properties }) => (properties.TAGS ? el("span.chip.clip", properties.TAGS) : none()),
+    },
+    keys: { title: t("Keys"), cell: ({ properties }) => clipped(properties.KEYS ?? properties.__SHARDINGKEY) },
+    body: {
         title: t("Body"),
-        class: "fill",
+        class: "fill wide",
         cell: ({ body, bodyEncoding }) =>
             bodyEncoding === "utf-8" ? el("span.mono", body.slice(0, PREVIEW_CHARS)) : el("span.unknown", t("binary")),
     },
-    { title: t("Size"), class: "number", cell: (message) => bytes(message.bodyBytes) },
-];
+    size: { title: t("Size"), class: "number wide", cell: (message) => bytes(message.bodyBytes) },
+});
 
 /** @typedef {{expanded?: boolean, onExpand?: () => void, actions?: (message: Api.Message) => Children}} RowOptions */
 
-/** @param {RowOptions & {message: Api.Message}} props */
-function Row({ message, expanded = false, onExpand, actions }) {
+/** @param {RowOptions & {message: Api.Message, columns: Column<Api.Message>[]}} props */
+function Row({ message, columns, expanded = false, onExpand, actions }) {
     const [open, setOpen] = useState(expanded);
     /** @param {MouseEvent} event */
     const toggle = (event) => {
@@ -98,21 +98,21 @@ function Row({ message, expanded = false, onExpand, actions }) {
                     icon("chevron"),
                 ),
             ),
-            cells(columns(), message),
+            cells(columns, message),
             actions && el("td.nowrap", actions(message)),
         ),
-        open && el("tr.expansion", el("td", { colSpan: columns().length + (actions ? 2 : 1) }, details(message))),
+        open && el("tr.expansion", el("td", { colSpan: columns.length + (actions ? 2 : 1) }, details(message))),
     );
 }
 
-/** @param {RowOptions & {messages: Api.Message[]}} props */
-export function MessageTable({ messages, ...options }) {
+/** @param {RowOptions & {messages: Api.Message[], columns?: Column<Api.Message>[]}} props */
+export function MessageTable({ messages, columns = Object.values(messageColumns()), ...options }) {
     const blank = { title: "", cell: () => null };
     const rows = messages.map((message) =>
-        h(Row, { key: `${message.broker} ${message.offsetId}`, message, ...options }),
+        h(Row, { key: `${message.broker} ${message.offsetId}`, message, columns, ...options }),
     );
     return el(
         "div.scroll",
-        el("table.messages", tableHead([blank, ...columns(), ...(options.actions ? [blank] : [])]), el("tbody", rows)),
+        el("table.messages", tableHead([blank, ...columns, ...(options.actions ? [blank] : [])]), el("tbody", rows)),
     );
 }

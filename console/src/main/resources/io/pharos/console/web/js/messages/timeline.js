@@ -6,6 +6,7 @@ import { path, withQuery } from "../router.js";
 import { badge } from "../ui/parts.js";
 import { loaded } from "../ui/states.js";
 import { table } from "../ui/table.js";
+import { groupLink, messageLink } from "./links.js";
 
 /** @returns {Record<string, [Parameters<typeof badge>[0], string]>} */
 const events = () => ({
@@ -27,19 +28,32 @@ const events = () => ({
     malformed: ["bad", t("malformed")],
 });
 
-/** @returns {Column<Api.TraceStep>[]} */
-const columns = () => [
+/**
+ * @param {string} topic
+ * @returns {Column<Api.TraceStep>[]}
+ */
+const columns = (topic) => [
     { title: t("Time"), class: "nowrap time", cell: ({ time }) => (time ? dateTime(time) : t("now")) },
     { title: t("Event"), class: "nowrap", cell: ({ event }) => badge(...(events()[event] ?? ["plain", t("unknown")])) },
-    { title: t("Consumer group"), cell: ({ group }) => group ?? none() },
-    { title: t("Broker"), class: "nowrap", cell: ({ broker }) => broker || none() },
-    { title: t("Details"), cell: ({ detail }) => detail },
+    { title: t("Consumer group"), cell: ({ group }) => (group ? groupLink(group) : none()) },
+    { title: t("Broker"), class: "nowrap wide", cell: ({ broker }) => broker || none() },
+    {
+        title: t("Details"),
+        class: "prose",
+        cell: ({ detail, waitsFor }) => [
+            detail,
+            waitsFor && el("p", t("Blocked by"), " ", messageLink(topic, waitsFor)),
+        ],
+    },
 ];
 
-/** @param {Api.Traces} found */
-function steps({ traces }) {
+/**
+ * @param {string} topic
+ * @param {Api.Traces} found
+ */
+function steps(topic, { traces }) {
     const all = traces.flatMap((trace) => trace.steps);
-    return all.length === 0 ? el("p.muted", t("No matching message")) : table(all, columns());
+    return all.length === 0 ? el("p.muted", t("No matching message")) : table(all, columns(topic));
 }
 
 /**
@@ -49,5 +63,9 @@ function steps({ traces }) {
 export function Timeline({ topic, id }) {
     /** @type {Resource<Api.Traces>} */
     const resource = useResource(withQuery(path`/topics/${topic}/trace`, { id }), { intervalMillis: 0 });
-    return el("section.timeline", el("h3", t("Timeline")), loaded(resource, steps));
+    return el(
+        "section.timeline",
+        el("h3", t("Timeline")),
+        loaded(resource, (found) => steps(topic, found)),
+    );
 }

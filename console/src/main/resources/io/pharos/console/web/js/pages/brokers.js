@@ -5,7 +5,7 @@ import { t } from "../i18n.js";
 import { path } from "../router.js";
 import { meter, page } from "../ui/parts.js";
 import { emptyState } from "../ui/states.js";
-import { table } from "../ui/table.js";
+import { pagedTable } from "../ui/table.js";
 import { replicationCards, restartProgress } from "./replication.js";
 import { brokerStatus, loadedCluster, noBrokers, replicaStatus, roleName } from "./topology.js";
 
@@ -24,12 +24,13 @@ const status = ({ broker, replica }) =>
  * @param {Api.Broker[]} brokers
  */
 export const replicaTable = (brokers) =>
-    table(
+    pagedTable(
         brokers.flatMap((broker) => broker.replicas.map((replica) => ({ broker, replica, stats: replica.stats }))),
         [
             {
                 title: t("Name"),
                 class: "nowrap",
+                value: ({ broker }) => broker.name,
                 cell: ({ broker }) => [
                     el("a.name", { href: path`/brokers/${broker.name}` }, broker.name),
                     el("p.muted", broker.cluster),
@@ -45,11 +46,13 @@ export const replicaTable = (brokers) =>
             {
                 title: t("In, msg/s"),
                 class: "number",
+                value: ({ stats }) => stats?.inPerSecond ?? -1,
                 cell: ({ stats }) => (stats ? count(stats.inPerSecond) : none()),
             },
             {
                 title: t("Out, msg/s"),
                 class: "number",
+                value: ({ stats }) => stats?.outPerSecond ?? -1,
                 cell: ({ stats }) => (stats ? count(stats.outPerSecond) : none()),
             },
             {
@@ -58,10 +61,16 @@ export const replicaTable = (brokers) =>
                 cell: ({ replica }) =>
                     replica.role === "master" || !replica.stats ? none() : known(replica.lagBytes, bytes),
             },
-            { title: t("Disk"), cell: ({ stats }) => (stats ? known(stats.diskPercent, disk) : none()) },
+            {
+                title: t("Disk"),
+                descending: true,
+                value: ({ stats }) => stats?.diskPercent ?? -1,
+                cell: ({ stats }) => (stats ? known(stats.diskPercent, disk) : none()),
+            },
             {
                 title: t("Uptime"),
                 class: "number",
+                value: ({ stats }) => stats?.uptimeSeconds ?? -1,
                 cell: ({ stats }) => (stats ? duration(stats.uptimeSeconds * 1000) : none()),
             },
         ],

@@ -2,18 +2,49 @@ import { h } from "preact";
 import { useState } from "preact/hooks";
 import { asError, change, request, useResource } from "../api.js";
 import { el } from "../dom.js";
-import { sum, toInstant } from "../format.js";
+import { dateTime, duration, none, number, sum, toInstant } from "../format.js";
 import { t } from "../i18n.js";
-import { LIMIT, MessageTable } from "../messages/table.js";
+import { LIMIT, MessageTable, messageColumns } from "../messages/table.js";
 import { path, withQuery } from "../router.js";
 import { action, formDialog } from "../ui/dialog.js";
 import { field, valuesOf } from "../ui/form.js";
-import { card } from "../ui/parts.js";
+import { badge, card } from "../ui/parts.js";
 import { banner, emptyState, loaded } from "../ui/states.js";
 import { toast } from "../ui/toast.js";
 import { dropAction, Repair } from "./repairs.js";
 
 /** @typedef {Record<string, string>} Filter */
+
+const CAUSE = "PHAROS_FAILURE_CAUSE";
+
+/** @param {Api.Group} group */
+export function lettersBanner({ name, deadLetters }) {
+    if (!deadLetters?.growing || !deadLetters.oldest || !deadLetters.newest) return null;
+    const { pending, oldest, newest } = deadLetters;
+    return banner("bad", t("Making dead letters since {0}", dateTime(oldest).slice(0, 19)), [
+        t("Pending: {0}. The newest is {1} old.", number(pending), duration(Date.now() - Date.parse(newest))),
+        " ",
+        el("a", { href: path`/groups/${name}/dead-letters` }, t("Show their causes")),
+    ]);
+}
+
+/** @returns {Column<Api.Message>[]} */
+function letterColumns() {
+    const { stored, tag, keys, body } = messageColumns();
+    return [
+        stored,
+        { title: t("Topic"), class: "nowrap wide", cell: ({ properties }) => properties.RETRY_TOPIC ?? none() },
+        { ...tag, class: "wide" },
+        { ...keys, class: "wide" },
+        {
+            title: t("Cause"),
+            class: "cause",
+            cell: ({ properties }) =>
+                properties[CAUSE] ? el("span", properties[CAUSE]) : el("span.unknown", t("not recorded")),
+        },
+        body,
+    ];
+}
 
 const rateField = () => field({ name: "rate", label: t("Letters per second"), hint: t("Empty for no limit.") });
 
@@ -91,8 +122,8 @@ async function download(group, filter) {
     if (failures.length > 0) throw new Error(t("The export may lack letters, because a server did not respond."));
 }
 
-/** @param {{group: string}} props */
-export function DeadLetters({ group }) {
+/** @param {{group: string, letters: Api.Letters | null}} props */
+export function DeadLetters({ group, letters }) {
     const [filter, setFilter] = useState(/** @type {Filter} */ ({}));
     const [error, setError] = useState("");
     /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
@@ -121,15 +152,20 @@ export function DeadLetters({ group }) {
             el("button.button", { type: "submit" }, t("Find")),
         ),
         error && banner("bad", error),
-        h(Letters, { group, filter, onExport }),
+        h(Letters, { group, pending: letters?.pending, filter, onExport }),
     );
 }
 
-/** @param {{group: string, filter: Filter, onExport: () => void}} props */
-function Letters({ group, filter, onExport }) {
+/** @param {{group: string, pending?: number, filter: Filter, onExport: () => void}} props */
+function Letters({ group, pending = 0, filter, onExport }) {
     /** @type {Resource<Api.Messages>} */
     const resource = useResource(withQuery(path`/groups/${group}/dead-letters`, filter), { intervalMillis: 10_000 });
     const isAll = Object.keys(filter).length === 0;
+    /** @param {number} shown */
+    const total = (shown) => {
+        if (shown < LIMIT) return number(shown);
+        return isAll && pending >= shown ? number(pending) : t("at least {0}", shown);
+    };
     return loaded(resource, ({ messages }) =>
         messages.length === 0
             ? el(
@@ -141,7 +177,7 @@ function Letters({ group, filter, onExport }) {
                   ),
               )
             : card(
-                  t("Pending dead letters"),
+                  [t("Pending dead letters"), " ", badge("plain", total(messages.length))],
                   el(
                       "span.row-actions",
                       el("button.button.small", { type: "button", onClick: onExport }, t("Export")),
@@ -149,10 +185,16 @@ function Letters({ group, filter, onExport }) {
                   ),
                   h(MessageTable, {
                       messages,
+                      columns: letterColumns(),
                       actions: ({ offsetId }) =>
                           el("span.row-actions", resendAction(group, offsetId), dropAction(group, offsetId)),
                   }),
                   messages.length === LIMIT && el("div.card-footer", t("Showing the oldest {0}.", LIMIT)),
+                  messages.some(({ properties }) => !properties[CAUSE]) &&
+                      el(
+                          "div.card-footer",
+                          t("Only Pharos's client records a cause. Turn that on with recordFailureCause()."),
+                      ),
               ),
     );
 }

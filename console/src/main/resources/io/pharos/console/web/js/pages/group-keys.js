@@ -1,8 +1,9 @@
 import { el } from "../dom.js";
 import { duration, known, number } from "../format.js";
 import { t } from "../i18n.js";
+import { messageLink } from "../messages/links.js";
 import { card } from "../ui/parts.js";
-import { table } from "../ui/table.js";
+import { pagedTable } from "../ui/table.js";
 import { skipAction } from "./repairs.js";
 
 /** @param {string} text */
@@ -22,15 +23,25 @@ export const blockedKeys = (group) =>
     card(
         t("Keys that wait longest"),
         null,
-        table(group.blockedKeys, [
-            { title: t("Key"), cell: (row) => mono(row.key) },
-            { title: t("Topic"), cell: (row) => row.topic },
-            { title: t("Broker"), class: "nowrap", cell: (row) => row.broker },
-            { title: t("Waiting messages"), class: "number", cell: (row) => number(row.waiting) },
-            { title: t("Age"), class: "number", cell: (row) => duration(row.ageMillis) },
-            { title: t("Message ID"), cell: (row) => mono(row.messageId) },
-            { title: t("Delivery attempts"), class: "number", cell: (row) => row.attempts },
-            { title: t("Held by"), cell: (row) => known(row.holder, mono) },
+        pagedTable(group.blockedKeys, [
+            { title: t("Key"), value: (row) => row.key, cell: (row) => mono(row.key) },
+            { title: t("Topic"), class: "wide", cell: (row) => row.topic },
+            { title: t("Broker"), class: "nowrap wide", cell: (row) => row.broker },
+            {
+                title: t("Waiting messages"),
+                class: "number wide",
+                value: (row) => row.waiting,
+                cell: (row) => number(row.waiting),
+            },
+            { title: t("Age"), class: "number", value: (row) => row.ageMillis, cell: (row) => duration(row.ageMillis) },
+            { title: t("Blocked by"), cell: (row) => messageLink(row.topic, row.messageId) },
+            {
+                title: t("Delivery attempts"),
+                class: "number wide",
+                value: (row) => row.attempts,
+                cell: (row) => row.attempts,
+            },
+            { title: t("Held by"), class: "wide", cell: (row) => known(row.holder, mono) },
             { title: "", class: "nowrap", cell: (row) => actions(group.name, row) },
         ]),
     );

@@ -5,10 +5,11 @@ import { count, duration, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { path } from "../router.js";
 import { action, deleteAction, formDialog } from "../ui/dialog.js";
+import { ageChart, consumed, failureChart, History, lagChart, rateChart } from "../ui/history.js";
 import { badge, card, meter, page, stats, tabs } from "../ui/parts.js";
 import { banner, emptyState, loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
-import { DeadLetters } from "./dead-letters.js";
+import { DeadLetters, lettersBanner } from "./dead-letters.js";
 import { EditGroup } from "./group-dialogs.js";
 import { blockedKeys } from "./group-keys.js";
 import { groupStatus, memberCount } from "./groups.js";
@@ -71,16 +72,33 @@ function queues(group) {
     return el(
         "div.card",
         pagedTable(rows, [
-            { title: t("Topic"), cell: (queue) => topicLink(queue.topic) },
-            { title: t("Broker"), class: "nowrap", cell: (queue) => queue.broker },
-            { title: t("Queue"), class: "number", cell: (queue) => queue.queueId },
-            { title: t("Offset"), class: "number", cell: ({ offset }) => (offset === null ? none() : number(offset)) },
-            { title: t("Max offset"), class: "number", cell: (queue) => number(queue.maxOffset) },
-            { title: t("Lag"), class: "number", cell: (queue) => number(queue.lag) },
-            { title: "", class: "bar short", cell: (queue) => meter(queue.lag / largest, "warn") },
+            { title: t("Topic"), value: (queue) => queue.topic, cell: (queue) => topicLink(queue.topic) },
+            { title: t("Broker"), class: "nowrap wide", value: (queue) => queue.broker, cell: (queue) => queue.broker },
+            {
+                title: t("Queue"),
+                class: "number",
+                descending: false,
+                value: (queue) => queue.queueId,
+                cell: (queue) => queue.queueId,
+            },
+            {
+                title: t("Offset"),
+                class: "number wide",
+                value: (queue) => queue.offset ?? -1,
+                cell: ({ offset }) => (offset === null ? none() : number(offset)),
+            },
+            {
+                title: t("Max offset"),
+                class: "number wide",
+                value: (queue) => queue.maxOffset,
+                cell: (queue) => number(queue.maxOffset),
+            },
+            { title: t("Lag"), class: "number", value: (queue) => queue.lag, cell: (queue) => number(queue.lag) },
+            { title: "", class: "bar short wide", cell: (queue) => meter(queue.lag / largest, "warn") },
             {
                 title: t("Age"),
-                class: "number",
+                class: "number wide",
+                value: (queue) => queue.ageMillis ?? -1,
                 cell: (queue) => (queue.lag > 0 ? known(queue.ageMillis, duration) : none()),
             },
             { title: t("Status"), class: "status", cell: (queue) => queueStatus(queue, group) },
@@ -102,10 +120,28 @@ function members(group) {
         );
     }
     const clients = pagedTable(group.members, [
-        { title: t("Client ID"), cell: (member) => known(member.clientId, (id) => el("span.mono", id)) },
-        { title: t("Address"), cell: (member) => known(member.address, (address) => el("span.mono", address)) },
-        { title: t("Language"), cell: (member) => known(member.language, (name) => badge("plain", name)) },
-        { title: t("Held messages"), class: "number", cell: ({ held }) => (held === null ? none() : number(held)) },
+        {
+            title: t("Client ID"),
+            value: (member) => member.clientId ?? "",
+            cell: (member) => known(member.clientId, (id) => el("span.mono", id)),
+        },
+        {
+            title: t("Address"),
+            class: "wide",
+            value: (member) => member.address ?? "",
+            cell: (member) => known(member.address, (address) => el("span.mono", address)),
+        },
+        {
+            title: t("Language"),
+            class: "wide",
+            cell: (member) => known(member.language, (name) => badge("plain", name)),
+        },
+        {
+            title: t("Held messages"),
+            class: "number",
+            value: (member) => member.held ?? -1,
+            cell: ({ held }) => (held === null ? none() : number(held)),
+        },
     ]);
     const subscriptions = table(Object.entries(group.subscriptions), [
         { title: t("Topic"), cell: ([topic]) => topicLink(topic) },
@@ -126,10 +162,25 @@ function summary(group, complete) {
     return stats([
         [t("Lag"), count(group.lag), t("messages")],
         [t("Oldest unconsumed message"), group.lag === 0 || group.broadcasting ? none() : known(oldest, duration)],
+        [t("Dead letters"), count(group.deadLetters?.pending)],
         [t("Members"), memberCount(group.members.length, complete)],
         [t("Mode"), group.members.length > 0 ? mode : none()],
     ]);
 }
+
+/** @param {Api.Group} group */
+const charts = ({ name, broadcasting }) =>
+    h(History, {
+        path: path`/groups/${name}/history`,
+        specs: [rateChart(consumed()), ...(broadcasting ? [] : [lagChart(), ageChart()]), failureChart()],
+    });
+
+/** @type {Record<string, (group: Api.Group) => Children>} */
+const VIEWS = {
+    charts,
+    members,
+    "dead-letters": ({ name, deadLetters }) => h(DeadLetters, { group: name, letters: deadLetters }),
+};
 
 /** @param {Api.Group} group */
 function pauseAction({ name, paused }) {
@@ -184,24 +235,23 @@ export function Group({ name, tab }) {
         const findings = group.findings.filter(
             (text) => !group.queues.some(({ stuck }) => stuck && text.endsWith(stuck)),
         );
+        const view = tab && Object.hasOwn(VIEWS, tab) ? VIEWS[tab] : null;
         return [
+            lettersBanner(group),
             findings.length > 0 && banner("warn", t("Needs attention"), ...findings.slice(0, 10)),
             summary(group, complete),
             group.lanes.length > 0 && laneTable(group.lanes, group.pausedLanes),
             tabs([
-                [base, t("Queues"), tab !== "members" && tab !== "dead-letters"],
+                [base, t("Queues"), !view],
+                [`${base}/charts`, t("Charts"), tab === "charts"],
                 [`${base}/members`, t("Members"), tab === "members"],
                 [`${base}/dead-letters`, t("Dead letters"), tab === "dead-letters"],
             ]),
-            tab === "dead-letters"
-                ? h(DeadLetters, { group: name })
-                : tab === "members"
-                  ? members(group)
-                  : el("div.stack", blockedKeys(group), queues(group)),
+            view ? view(group) : el("div.stack", blockedKeys(group), queues(group)),
         ];
     };
     const badges = current && [
-        groupStatus(current.members.length, current.findings.length, complete, current.paused),
+        groupStatus({ ...current, members: current.members.length, findings: current.findings.length }, complete),
         current.ordered && badge("info", t("Ordered group")),
         ...Object.entries(current.attributes)
             .filter(([key]) => key !== "consume.paused")

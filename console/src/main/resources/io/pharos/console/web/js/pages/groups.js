@@ -1,24 +1,22 @@
 import { h } from "preact";
 import { el } from "../dom.js";
-import { count, duration, known, none } from "../format.js";
+import { count, duration, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { path, query, updateQuery } from "../router.js";
 import { action } from "../ui/dialog.js";
 import { field, valuesOf } from "../ui/form.js";
-import { listing, useListing } from "../ui/listing.js";
+import { listing, listingTable, useListing } from "../ui/listing.js";
 import { badge, chips, meter, page } from "../ui/parts.js";
 import { emptyState } from "../ui/states.js";
-import { table } from "../ui/table.js";
 import { CreateGroup } from "./group-dialogs.js";
 
 /**
- * @param {number} members
- * @param {number} findings
+ * @param {Pick<Api.GroupSummary, "members" | "findings" | "paused" | "deadLetters">} group
  * @param {boolean} complete whether all servers responded
- * @param {boolean} paused
  */
-export function groupStatus(members, findings, complete, paused) {
+export function groupStatus({ members, findings, paused, deadLetters }, complete) {
     if (paused) return badge("warn", t("Paused"));
+    if (deadLetters?.growing) return badge("bad", t("New dead letters"));
     if (findings > 0) return badge("warn", t("Needs attention"));
     if (members > 0) return badge("ok", t("Online"));
     return badge("plain", complete ? t("Offline") : t("unknown"));
@@ -30,26 +28,43 @@ export function groupStatus(members, findings, complete, paused) {
  */
 export const memberCount = (members, complete) => count(members > 0 || complete ? members : null);
 
-/** @param {Api.Groups} data */
-function groupTable({ groups, failures }) {
+/** @param {Api.GroupSummary} group */
+const letterCount = ({ name, deadLetters }) =>
+    known(deadLetters, ({ pending }) =>
+        pending === 0 ? none() : el("a", { href: path`/groups/${name}/dead-letters` }, number(pending)),
+    );
+
+/**
+ * @param {Api.Groups} data
+ * @returns {Column<Api.GroupSummary>[]}
+ */
+export function groupColumns({ groups, failures }) {
     const complete = failures.length === 0;
     const largest = Math.max(1, ...groups.map(({ lag }) => lag ?? 0));
-    return table(groups, [
-        { title: t("Name"), cell: ({ name }) => el("a.name", { href: path`/groups/${name}` }, name) },
-        { title: t("Status"), cell: (group) => groupStatus(group.members, group.findings, complete, group.paused) },
+    return [
+        { title: t("Name"), sort: "name", cell: ({ name }) => el("a.name", { href: path`/groups/${name}` }, name) },
+        { title: t("Status"), sort: "state", descending: true, cell: (group) => groupStatus(group, complete) },
         {
             title: t("Topics"),
+            class: "wide",
             cell: ({ topics }) => (topics.length > 0 ? chips(topics, (name) => path`/topics/${name}`) : none()),
         },
-        { title: t("Members"), class: "number", cell: (group) => memberCount(group.members, complete) },
+        {
+            title: t("Members"),
+            class: "number wide",
+            sort: "members",
+            cell: (group) => memberCount(group.members, complete),
+        },
+        { title: t("Dead letters"), class: "number wide", sort: "letters", cell: letterCount },
         {
             title: t("Age"),
-            class: "number",
+            class: "number wide",
+            sort: "age",
             cell: ({ lag, ageMillis }) => (lag === 0 ? none() : known(ageMillis, duration)),
         },
-        { title: t("Lag"), class: "number", cell: (group) => count(group.lag) },
-        { title: "", class: "bar", cell: ({ lag }) => lag !== null && meter(lag / largest, "warn") },
-    ]);
+        { title: t("Lag"), class: "number", sort: "lag", cell: (group) => count(group.lag) },
+        { title: "", class: "bar wide", cell: ({ lag }) => lag !== null && meter(lag / largest, "warn") },
+    ];
 }
 
 const FILTERS = ["state", "minLag", "minAgeSeconds"];
@@ -62,7 +77,6 @@ function selectionForm() {
     return el(
         "form.inline-form.compact",
         { key: location.search === "", onChange },
-        input("sort", t("Sort by"), { "": t("Name"), lag: t("Lag"), age: t("Age"), state: t("Status") }),
         input("state", t("Status"), {
             "": t("Any"),
             attention: t("Needs attention"),
@@ -77,11 +91,7 @@ function selectionForm() {
 
 export function Groups() {
     /** @type {Resource<Api.Groups>} */
-    const resource = useListing(
-        "/groups",
-        undefined,
-        Object.fromEntries(["sort", ...FILTERS].map((name) => [name, query(name)])),
-    );
+    const resource = useListing("/groups", undefined, Object.fromEntries(FILTERS.map((name) => [name, query(name)])));
     const create = action({
         label: t("Create group"),
         icon: "plus",
@@ -102,7 +112,7 @@ export function Groups() {
                       t("A group appears when its first consumer starts, for example:"),
                       el("code.command", "pharos consume TOPIC --group GROUP"),
                   ),
-            render: groupTable,
+            render: (data) => listingTable(data.groups, groupColumns(data)),
         }),
     );
 }

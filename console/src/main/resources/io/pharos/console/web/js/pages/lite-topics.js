@@ -5,16 +5,30 @@ import { t } from "../i18n.js";
 import { path, query, updateQuery, withQuery } from "../router.js";
 import { card, searchBox, stats } from "../ui/parts.js";
 import { emptyState, loaded } from "../ui/states.js";
-import { table } from "../ui/table.js";
+import { pagedTable, table } from "../ui/table.js";
 
 /** @param {Api.LiteGroup[]} groups */
 const groupTable = (groups) =>
-    table(groups, [
-        { title: t("Group"), cell: ({ group }) => el("a.name", { href: path`/groups/${group}` }, group) },
-        { title: t("Lag"), class: "number", cell: (row) => number(row.lag) },
-        { title: t("Unacknowledged"), class: "number", cell: (row) => number(row.unacknowledged) },
-        { title: t("Clients"), class: "number", cell: (row) => number(row.clients) },
-        { title: t("Subscriptions"), class: "number", cell: (row) => number(row.subscriptions) },
+    pagedTable(groups, [
+        {
+            title: t("Group"),
+            value: (row) => row.group,
+            cell: ({ group }) => el("a.name", { href: path`/groups/${group}` }, group),
+        },
+        { title: t("Lag"), class: "number", value: (row) => row.lag, cell: (row) => number(row.lag) },
+        {
+            title: t("Unacknowledged"),
+            class: "number",
+            value: (row) => row.unacknowledged,
+            cell: (row) => number(row.unacknowledged),
+        },
+        { title: t("Clients"), class: "number", value: (row) => row.clients, cell: (row) => number(row.clients) },
+        {
+            title: t("Subscriptions"),
+            class: "number",
+            value: (row) => row.subscriptions,
+            cell: (row) => number(row.subscriptions),
+        },
     ]);
 
 /** @param {Api.LiteName[]} names */

@@ -8,10 +8,9 @@ import { path } from "../router.js";
 import { clusterField } from "../ui/cluster-field.js";
 import { action, formDialog } from "../ui/dialog.js";
 import { field } from "../ui/form.js";
-import { listing, useListing } from "../ui/listing.js";
+import { listing, listingTable, useListing } from "../ui/listing.js";
 import { badge, chips, page } from "../ui/parts.js";
 import { emptyState } from "../ui/states.js";
-import { table } from "../ui/table.js";
 import { toast } from "../ui/toast.js";
 
 const UNLIMITED = -1;
@@ -100,15 +99,20 @@ const limitBadges = (quota) =>
 
 /** @param {Api.Quotas} data */
 const quotaTable = ({ quotas }) =>
-    table(quotas, [
-        {
-            title: t("Name"),
-            cell: (quota) => [el("strong", nameOf(quota)), el("p.muted", kindLabels()[quota.kind])],
-        },
-        { title: t("Limits"), cell: limitBadges },
-        { title: t("Brokers"), cell: ({ brokers }) => chips(brokers, (name) => path`/brokers/${name}`) },
-        { title: "", class: "nowrap", cell: rowActions },
-    ]);
+    listingTable(
+        quotas,
+        [
+            {
+                title: t("Name"),
+                sort: "name",
+                cell: (quota) => [el("strong", nameOf(quota)), el("p.muted", kindLabels()[quota.kind])],
+            },
+            { title: t("Limits"), cell: limitBadges },
+            { title: t("Brokers"), cell: ({ brokers }) => chips(brokers, (name) => path`/brokers/${name}`) },
+            { title: "", class: "nowrap", cell: rowActions },
+        ],
+        "kind",
+    );
 
 export function Quotas() {
     /** @type {Resource<Api.Quotas>} */

@@ -5,7 +5,7 @@ import { el } from "../dom.js";
 import { number, sum, toInputValue, toInstant } from "../format.js";
 import { t } from "../i18n.js";
 import { Body } from "../messages/body.js";
-import { messageUrl } from "../messages/table.js";
+import { messageUrl } from "../messages/links.js";
 import { path, withQuery } from "../router.js";
 import { action, formDialog } from "../ui/dialog.js";
 import { field } from "../ui/form.js";

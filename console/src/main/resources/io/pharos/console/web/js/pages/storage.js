@@ -5,7 +5,7 @@ import { t } from "../i18n.js";
 import { path } from "../router.js";
 import { badge, card, page, stats } from "../ui/parts.js";
 import { banner, loaded } from "../ui/states.js";
-import { table } from "../ui/table.js";
+import { pagedTable } from "../ui/table.js";
 
 const FOREVER_HOURS = 876000;
 
@@ -42,10 +42,15 @@ function topicType({ batched, localBytes, unpackedBytes }) {
 
 /** @param {Api.BrokerStorage} storage */
 const topicTable = ({ topics, tier }) =>
-    table(topics, [
-        { title: t("Topic"), cell: ({ name }) => el("a", { href: path`/topics/${name}` }, name) },
+    pagedTable(topics, [
+        {
+            title: t("Topic"),
+            value: (topic) => topic.name,
+            cell: ({ name }) => el("a", { href: path`/topics/${name}` }, name),
+        },
         {
             title: t("Retention"),
+            value: (topic) => topic.retentionHours,
             cell: (topic) => [
                 retention(topic.retentionHours),
                 " ",
@@ -53,12 +58,28 @@ const topicTable = ({ topics, tier }) =>
             ],
         },
         { title: t("Type"), cell: topicType },
-        { title: t("Messages"), class: "number", cell: ({ messages }) => number(messages) },
-        { title: t("Local disk"), class: "number", cell: ({ localBytes }) => bytes(localBytes) },
-        { title: t("Tiered storage"), class: "number", cell: ({ tierBytes }) => (tier ? bytes(tierBytes) : none()) },
+        {
+            title: t("Messages"),
+            class: "number",
+            value: (topic) => topic.messages,
+            cell: ({ messages }) => number(messages),
+        },
+        {
+            title: t("Local disk"),
+            class: "number",
+            value: (topic) => topic.localBytes,
+            cell: ({ localBytes }) => bytes(localBytes),
+        },
+        {
+            title: t("Tiered storage"),
+            class: "number",
+            value: (topic) => topic.tierBytes,
+            cell: ({ tierBytes }) => (tier ? bytes(tierBytes) : none()),
+        },
         {
             title: t("Messages only in tiered storage"),
             class: "number",
+            value: (topic) => topic.tierOnlyMessages,
             cell: ({ tierOnlyMessages }) => (tier ? number(tierOnlyMessages) : none()),
         },
     ]);

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { change, useResource } from "../api.js";
 import { el } from "../dom.js";
 import { t } from "../i18n.js";
-import { messageUrl } from "../messages/table.js";
+import { messageUrl } from "../messages/links.js";
 import { navigate, path } from "../router.js";
 import { formDialog } from "../ui/dialog.js";
 import { field } from "../ui/form.js";

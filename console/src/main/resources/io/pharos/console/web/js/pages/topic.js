@@ -1,11 +1,13 @@
 import { h } from "preact";
-import { useResource } from "../api.js";
+import { useResource, useSeesCluster } from "../api.js";
 import { el } from "../dom.js";
-import { count, none, number, sum } from "../format.js";
+import { bytes, count, known, none, number, sum } from "../format.js";
 import { t } from "../i18n.js";
 import { MessageBrowser } from "../messages/browser.js";
 import { path } from "../router.js";
+import { brokerChips } from "../ui/broker-chips.js";
 import { action, deleteAction } from "../ui/dialog.js";
+import { ageChart, consumed, failureChart, History, lagChart, produced, rateChart } from "../ui/history.js";
 import { badge, card, chips, meter, page, permissionBadge, stats, tabs } from "../ui/parts.js";
 import { loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
@@ -36,35 +38,48 @@ function queues(placements) {
     const rows = queuesOf(placements);
     const largest = rows.reduce((max, { size }) => Math.max(max, size), 1);
     const settings = table(placements, [
-        { title: t("Broker"), cell: ({ broker }) => el("a.name", { href: path`/brokers/${broker}` }, broker) },
+        { title: t("Broker"), cell: ({ broker }) => brokerChips([broker]) },
         { title: t("Read queues"), class: "number", cell: (row) => number(row.readQueues) },
         { title: t("Write queues"), class: "number", cell: (row) => number(row.writeQueues) },
         { title: t("Permission"), cell: (row) => permissionBadge(row.permission) },
         { title: t("Attributes"), cell: attributes },
     ]);
     const offsets = pagedTable(rows, [
-        { title: t("Broker"), cell: (row) => row.broker },
-        { title: t("Queue"), class: "number", cell: (row) => row.id },
-        { title: t("Min offset"), class: "number", cell: (row) => number(row.min) },
-        { title: t("Max offset"), class: "number", cell: (row) => number(row.max) },
-        { title: t("Messages"), class: "number", cell: (row) => number(row.size) },
-        { title: "", class: "bar", cell: (row) => meter(row.size / largest) },
+        { title: t("Broker"), value: (row) => row.broker, cell: (row) => row.broker },
+        { title: t("Queue"), class: "number", descending: false, value: (row) => row.id, cell: (row) => row.id },
+        { title: t("Min offset"), class: "number wide", value: (row) => row.min, cell: (row) => number(row.min) },
+        { title: t("Max offset"), class: "number wide", value: (row) => row.max, cell: (row) => number(row.max) },
+        { title: t("Messages"), class: "number", value: (row) => row.size, cell: (row) => number(row.size) },
+        { title: "", class: "bar wide", cell: (row) => meter(row.size / largest) },
     ]);
     return el("div.stack", card(t("Settings"), null, settings), card(t("Queues"), null, offsets));
 }
 
 /** @param {Api.Topic} topic */
-function summary({ brokers, failures }) {
+function summary({ brokers, size, failures }) {
     const complete = failures.length === 0;
     const rows = queuesOf(brokers);
     const groups = [...new Set(brokers.flatMap((placement) => placement.groups))].sort();
     const noGroups = complete ? 0 : count(null);
     return stats([
         [t("Retained messages"), count(complete ? sum(rows.map(({ size }) => size)) : null)],
+        [t("Size"), known(size?.bytes, bytes)],
         [t("Queues"), count(complete ? rows.length : null)],
         [t("Brokers"), count(complete ? brokers.length : null)],
         [t("Consumer groups"), groups.length > 0 ? chips(groups, (group) => path`/groups/${group}`, 8) : noGroups],
     ]);
+}
+
+/** @param {{topic: string}} props */
+function Charts({ topic }) {
+    const seesCluster = useSeesCluster();
+    return h(History, {
+        path: path`/topics/${topic}/history`,
+        specs: seesCluster
+            ? [rateChart(produced(), consumed()), lagChart(), ageChart(), failureChart()]
+            : [rateChart(produced())],
+        note: seesCluster ? t("Summed over the topic's groups.") : t("Each group's page has its own charts."),
+    });
 }
 
 /** @param {string} topic */
@@ -103,22 +118,25 @@ export function Topic({ name, tab }) {
         brokers.some(({ attributes }) => attributes["message.type"] === "LITE")
             ? [[`${base}/lite`, t("Lite topics"), tab === "lite"]]
             : [];
+    /** @type {Record<string, Children>} */
+    const views = {
+        charts: h(Charts, { topic: name }),
+        lite: h(LiteTopics, { topic: name }),
+        messages: h(MessageBrowser, { topic: name }),
+        route: h(Route, { topic: name }),
+    };
+    const view = tab && Object.hasOwn(views, tab) ? views[tab] : null;
     /** @param {Api.Topic} topic */
     const content = (topic) => [
         summary(topic),
         tabs([
-            [base, t("Queues"), tab !== "messages" && tab !== "route" && tab !== "lite"],
+            [base, t("Queues"), !view],
+            [`${base}/charts`, t("Charts"), tab === "charts"],
             ...liteTab(topic),
             [`${base}/messages`, t("Messages"), tab === "messages"],
             [`${base}/route`, t("Route"), tab === "route"],
         ]),
-        tab === "messages"
-            ? h(MessageBrowser, { topic: name })
-            : tab === "route"
-              ? h(Route, { topic: name })
-              : tab === "lite"
-                ? h(LiteTopics, { topic: name })
-                : queues(topic.brokers),
+        view ?? queues(topic.brokers),
     ];
     // The name servers can tell why a topic is missing.
     const missing = resource.error && !resource.data && h(Route, { topic: name, quiet: true });

@@ -3,10 +3,9 @@ import { el } from "../dom.js";
 import { dateTime, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { path, query } from "../router.js";
-import { listing, useListing } from "../ui/listing.js";
+import { listing, listingTable, useListing } from "../ui/listing.js";
 import { badge, chips, page, tabs } from "../ui/parts.js";
 import { emptyState } from "../ui/states.js";
-import { table } from "../ui/table.js";
 import { createUserAction } from "./user-dialogs.js";
 
 /** @param {{enabled: boolean, superUser: boolean}} user */
@@ -17,11 +16,11 @@ export const userBadges = ({ enabled, superUser }) => [
 
 /** @param {Api.BrokerUsers} data */
 const userTable = ({ users }) =>
-    table(users, [
-        { title: t("Name"), cell: ({ name }) => el("a.name", { href: path`/users/${name}` }, name) },
+    listingTable(users, [
+        { title: t("Name"), sort: "name", cell: ({ name }) => el("a.name", { href: path`/users/${name}` }, name) },
         { title: t("Status"), cell: (user) => el("div.row", userBadges(user)) },
-        { title: t("Source"), cell: ({ source }) => el("span.mono", source) },
-        { title: t("Entries"), class: "number", cell: ({ entries }) => number(entries) },
+        { title: t("Source"), sort: "source", cell: ({ source }) => el("span.mono", source) },
+        { title: t("Entries"), class: "number", sort: "entries", cell: ({ entries }) => number(entries) },
         { title: t("Brokers"), cell: ({ brokers }) => chips(brokers, (name) => path`/brokers/${name}`) },
     ]);
 
@@ -39,17 +38,31 @@ function UserList() {
 
 /** @param {Api.Denials} data */
 const denialTable = ({ denials }) =>
-    table(denials, [
-        { title: t("User"), cell: ({ user, host }) => [user || none(), el("p.mono.muted", host)] },
-        { title: t("Resource"), cell: ({ resource, actions }) => [el("span.mono", resource), el("p.muted", actions)] },
-        {
-            title: t("Status"),
-            cell: ({ served }) => (served ? badge("warn", t("Reported only")) : badge("bad", t("Denied"))),
-        },
-        { title: t("Reason"), cell: ({ reason }) => reason },
-        { title: t("Requests"), class: "number", cell: ({ count }) => number(count) },
-        { title: t("Last time"), class: "nowrap", cell: ({ last }) => dateTime(last) },
-    ]);
+    listingTable(
+        denials,
+        [
+            { title: t("User"), sort: "user", cell: ({ user, host }) => [user || none(), el("p.mono.muted", host)] },
+            {
+                title: t("Resource"),
+                sort: "resource",
+                cell: ({ resource, actions }) => [el("span.mono", resource), el("p.muted", actions)],
+            },
+            {
+                title: t("Status"),
+                cell: ({ served }) => (served ? badge("warn", t("Reported only")) : badge("bad", t("Denied"))),
+            },
+            { title: t("Reason"), cell: ({ reason }) => reason },
+            { title: t("Requests"), class: "number", sort: "count", cell: ({ count }) => number(count) },
+            {
+                title: t("Last time"),
+                class: "nowrap",
+                sort: "last",
+                descending: true,
+                cell: ({ last }) => dateTime(last),
+            },
+        ],
+        "last",
+    );
 
 function Denials() {
     /** @type {Resource<Api.Denials>} */

@@ -1,12 +1,14 @@
-/** A list that the server searches and splits into pages. Its state is in the URL. */
+/** A list that the server searches, sorts and splits into pages. Its state is in the URL. */
 import { useResource } from "../api.js";
 import { el } from "../dom.js";
 import { number } from "../format.js";
 import { t } from "../i18n.js";
 import { query, updateQuery, withQuery } from "../router.js";
-import { searchBox } from "./parts.js";
+import { card, searchBox } from "./parts.js";
 import { emptyState, loaded } from "./states.js";
-import { pager } from "./table.js";
+import { pager, table } from "./table.js";
+
+const QUERY = ["q", "all", "offset", "sort", "reverse"];
 
 /**
  * @template T
@@ -16,7 +18,7 @@ import { pager } from "./table.js";
  * @returns {Resource<T>}
  */
 export const useListing = (path, intervalMillis = 5000, fields = {}) =>
-    useResource(withQuery(path, { q: query("q"), all: query("all"), offset: query("offset"), ...fields }), {
+    useResource(withQuery(path, { ...Object.fromEntries(QUERY.map((name) => [name, query(name)])), ...fields }), {
         intervalMillis,
         keepPrevious: true,
     });
@@ -53,3 +55,32 @@ export function listing(resource, { search, showAll, empty, render }) {
         loaded(resource, (data) => el("div.card", content(data))),
     );
 }
+
+/**
+ * A page of such a list, whose headers choose the order.
+ * @template T
+ * @param {T[]} rows
+ * @param {Column<T>[]} columns
+ * @param {string} [defaultSort] the server's
+ */
+export const listingTable = (rows, columns, defaultSort = "name") =>
+    table(rows, columns, {
+        reverse: query("reverse") === "true",
+        canSort: (column) => !!column.sort,
+        isChosen: (column) => column.sort === (query("sort") || defaultSort),
+        choose: ({ sort = null }, reverse) => updateQuery({ sort, reverse: reverse ? "true" : null, offset: null }),
+    });
+
+/**
+ * The first rows of a list, and a link to all.
+ * @template T
+ * @param {{title: string, href: string, total: number, empty?: Children}} list
+ * @param {T[]} rows
+ * @param {Column<T>[]} columns
+ */
+export const excerpt = ({ title, href, total, empty }, rows, columns) =>
+    card(
+        title,
+        total > rows.length && el("a", { href }, t("Show all {0}", number(total))),
+        rows.length > 0 ? table(rows, columns) : empty,
+    );

@@ -88,13 +88,13 @@ export const meter = (share, tone = "info") =>
 /**
  * The first few of many names.
  * @param {string[]} names
- * @param {(name: string) => string} href
+ * @param {(name: string) => string | undefined} href
  * @param {number} [max]
  */
 export const chips = (names, href, max = 3) =>
     el(
         "span.chips",
-        names.slice(0, max).map((name) => el("a.chip", { href: href(name) }, name)),
+        names.slice(0, max).map((name) => el(href(name) ? "a.chip" : "span.chip", { href: href(name) }, name)),
         names.length > max && el("span.muted", `+${names.length - max}`),
     );
 

@@ -1,6 +1,6 @@
 import { h } from "preact";
 import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { request, Session } from "../api.js";
+import { request, Session, useSeesCluster } from "../api.js";
 import { el } from "../dom.js";
 import { t } from "../i18n.js";
 import { isDark, language, prefer } from "../preferences.js";
@@ -10,8 +10,11 @@ import { icon } from "./icons.js";
 import { Toast } from "./toast.js";
 import { ChangeWarnings } from "./warnings.js";
 
+/** The pages that need a right on the whole cluster. */
+export const CLUSTER_SECTIONS = ["brokers", "storage", "users", "quotas"];
+
 /** @returns {{name: import("./icons.js").IconName, href: string, key: string, label: string}[]} */
-const sections = () => [
+const allSections = () => [
     { name: "overview", href: "/", key: "o", label: t("Overview") },
     { name: "topics", href: "/topics", key: "t", label: t("Topics") },
     { name: "groups", href: "/groups", key: "g", label: t("Consumer groups") },
@@ -22,14 +25,20 @@ const sections = () => [
     { name: "quotas", href: "/quotas", key: "q", label: t("Quotas") },
 ];
 
-/** @param {() => void} showHelp */
-function listenForShortcuts(showHelp) {
+/** @param {boolean} seesCluster */
+const sections = (seesCluster) => allSections().filter(({ name }) => seesCluster || !CLUSTER_SECTIONS.includes(name));
+
+/**
+ * @param {boolean} seesCluster
+ * @param {() => void} showHelp
+ */
+function listenForShortcuts(seesCluster, showHelp) {
     let previous = "";
     /** @param {KeyboardEvent} event */
     const listener = (event) => {
         const typing = event.target instanceof Element && event.target.closest("input, textarea, select, dialog");
         if (typing || event.ctrlKey || event.metaKey || event.altKey) return;
-        const section = previous === "g" ? sections().find(({ key }) => key === event.key) : undefined;
+        const section = previous === "g" ? sections(seesCluster).find(({ key }) => key === event.key) : undefined;
         previous = section ? "" : event.key;
         if (section) {
             navigate(section.href);
@@ -37,16 +46,20 @@ function listenForShortcuts(showHelp) {
             showHelp();
         } else if (event.key === "/") {
             event.preventDefault();
-            /** @type {HTMLElement | null} */ (document.querySelector("main input:not([type=checkbox])"))?.focus();
+            const field =
+                document.querySelector("main input[type=search]") ??
+                document.querySelector("main input:not([type=checkbox])");
+            if (field instanceof HTMLElement) field.focus();
         }
     };
     addEventListener("keydown", listener);
     return () => removeEventListener("keydown", listener);
 }
 
-function shortcutList() {
+/** @param {boolean} seesCluster */
+function shortcutList(seesCluster) {
     const shortcuts = [
-        ...sections().map(({ key, label }) => [label, "g", key]),
+        ...sections(seesCluster).map(({ key, label }) => [label, "g", key]),
         [t("Search"), "/"],
         [t("Close"), "Esc"],
     ];
@@ -90,16 +103,17 @@ async function logout() {
 /** @param {{children?: Children}} props */
 export function Shell({ children }) {
     const user = useContext(Session);
+    const seesCluster = useSeesCluster();
     const [help, setHelp] = useState(false);
     const main = useRef(/** @type {HTMLElement | null} */ (null));
     const [section = "overview", name] = segments();
-    useLayoutEffect(() => listenForShortcuts(() => setHelp(true)), []);
+    useLayoutEffect(() => listenForShortcuts(seesCluster, () => setHelp(true)), [seesCluster]);
     // A later effect would take the focus from a field that the user has already started to type in.
     useLayoutEffect(() => {
         main.current?.focus({ preventScroll: true });
         scrollTo(0, 0);
     }, [section, name]);
-    const links = sections().map((item) =>
+    const links = sections(seesCluster).map((item) =>
         el(
             "a.nav-item",
             { href: item.href, title: item.label, "aria-current": item.name === section ? "page" : null },
@@ -126,7 +140,7 @@ export function Shell({ children }) {
             ),
         ),
         el("main", { ref: main, tabIndex: -1 }, h(ChangeWarnings, null), children),
-        help && h(Dialog, { title: t("Keyboard shortcuts"), onClose: () => setHelp(false) }, shortcutList()),
+        help && h(Dialog, { title: t("Keyboard shortcuts"), onClose: () => setHelp(false) }, shortcutList(seesCluster)),
         h(Toast, null),
     );
 }

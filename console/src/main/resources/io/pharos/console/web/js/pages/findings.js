@@ -1,0 +1,90 @@
+import { useResource } from "../api.js";
+import { el } from "../dom.js";
+import { t } from "../i18n.js";
+import { path } from "../router.js";
+import { icon } from "../ui/icons.js";
+import { badge, card } from "../ui/parts.js";
+import { emptyState, errorState, loading } from "../ui/states.js";
+
+const MAX_FINDINGS = 100;
+const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable", "duplicate_broker", "store_replaced"];
+const GROUP_CHECKS = [
+    "duplicate_client_id",
+    "mixed_subscriptions",
+    "stuck_queue",
+    "no_progress",
+    "paused_group",
+    "left_topic",
+    "lane",
+    "pop_mode",
+    "unordered_group",
+];
+
+/** @returns {Record<string, string>} */
+const checkNames = () => ({
+    unreachable: t("Unreachable"),
+    advertised_address: t("Advertised address"),
+    name_servers_disagree: t("Name servers disagree"),
+    stop_write: t("Writes stopped"),
+    disk: t("Disk"),
+    storage: t("Storage"),
+    duplicate_client_id: t("Duplicate client ID"),
+    mixed_subscriptions: t("Mixed subscriptions"),
+    stuck_queue: t("Stuck queue"),
+    no_progress: t("No progress"),
+    no_master: t("No master"),
+    group_down: t("Broker group down"),
+    replication: t("Replication"),
+    sync_state_set: t("Sync state set"),
+    controller: t("Controller"),
+    mirror: t("Second region"),
+    access: t("Access control"),
+    quotas_differ: t("Quotas differ"),
+    drift: t("Broker groups differ"),
+    duplicate_broker: t("Duplicate broker name"),
+    store_replaced: t("Store replaced"),
+    paused_group: t("Paused"),
+    lane: t("Lanes"),
+    key_order: t("Order of keys"),
+    left_topic: t("Abandoned topic"),
+    pop_mode: t("Keys and broadcasts"),
+    unordered_group: t("Not in order"),
+    limit: t("Near a limit"),
+    not_checked: t("Not checked"),
+});
+
+/** @param {Api.Finding} finding */
+function findingItem({ check, subject, problem, remedy }) {
+    const name = GROUP_CHECKS.includes(check)
+        ? el("a.name", { href: path`/groups/${subject}` }, subject)
+        : el("span.name", subject);
+    return el(
+        "li.finding",
+        { class: OUTAGE_CHECKS.includes(check) && "bad" },
+        icon("warning"),
+        el(
+            "div.grow",
+            el("div", el("strong", checkNames()[check] ?? check), " · ", name),
+            el("p", problem),
+            el("p.muted", t("Remedy: {0}", remedy)),
+        ),
+    );
+}
+
+/** @param {{checked: string}} props */
+export function Findings({ checked }) {
+    /** @type {Resource<{findings: Api.Finding[]}>} */
+    const { data, error } = useResource("/doctor", { intervalMillis: 10_000 });
+    if (error || !data) return card(t("Health checks"), null, error ? errorState(error) : loading());
+    const findings = [
+        ...data.findings.filter(({ check }) => OUTAGE_CHECKS.includes(check)),
+        ...data.findings.filter(({ check }) => !OUTAGE_CHECKS.includes(check)),
+    ];
+    return card(
+        t("Health checks"),
+        findings.length > 0 && badge("warn", findings.length),
+        findings.length > 0
+            ? el("ul.findings", { tabIndex: 0 }, findings.slice(0, MAX_FINDINGS).map(findingItem))
+            : emptyState("ok", t("No problems found"), checked),
+    );
+}
