@@ -184,16 +184,18 @@ final class StandaloneCommand implements Callable<Integer> {
             return 0;
         }
         isStopped = true;
-        if (demo != null) {
-            demo.closeShop();
-        }
         console.stop();
-        int code = BrokerCommand.stop(broker, VersionCommand.lineOf(spec));
-        nameServer.close();
-        if (demo != null) {
-            demo.close();
+        if (demo == null) {
+            int code = BrokerCommand.stop(broker, VersionCommand.lineOf(spec));
+            nameServer.close();
+            return code;
         }
-        return code;
+        demo.closeShop();
+        // What the broker leaves undone is deleted, so it needs no warning.
+        broker.close();
+        nameServer.close();
+        demo.close();
+        return 0;
     }
 
     /** Otherwise the error would name the metrics port, which a server opens first. Returns the port. */
