@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 
@@ -41,6 +42,11 @@ final class NodeProcesses {
     private static final Duration POLL = Duration.ofMillis(200);
     /** Ctrl-C reaches the nodes and this process at the same time; such an end is not reported. */
     private static final long REPORT_DELAY_MILLIS = 300;
+
+    /** JVM options with a port or a log file, which this process has taken. The launcher has the same pattern. */
+    static final Pattern EXCLUSIVE_OPTION =
+            Pattern.compile("-Dcom[.]sun[.]management[.].*|-agentlib:jdwp.*|-Xrunjdwp.*|-Xloggc:.*|-Xlog:.*file=.*"
+                    + "|-javaagent:[^=]*=(.*[=:,])?[0-9]{2,5}([:,].*)?");
 
     private final NodeLayout layout;
     private final CommandLine line;
@@ -81,7 +87,9 @@ final class NodeProcesses {
     private Process launch(int node) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(EXCLUSIVE_OPTION.asMatchPredicate().negate())
+                .forEach(command::add);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.pharos.app.Main"));
         command.addAll(arguments);
         command.addAll(List.of("--node", Integer.toString(node), SUPERVISED));

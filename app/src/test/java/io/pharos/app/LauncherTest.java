@@ -86,6 +86,50 @@ class LauncherTest {
         assertThat(options.contains("--sun-misc-unsafe-memory-access")).isEqualTo(knowsUnsafeOption);
     }
 
+    @Test
+    void openJ9GetsNoOptionOfWhichItWarns() throws Exception {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("jdk")).resolve("release"),
+                "IMPLEMENTOR=\"IBM Corporation\"\nJAVA_VERSION=\"17.0.9\"\nJVM_VARIANT=\"Openj9\"\n");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("app/target/pharos")).resolve("pharos.jsa"), "of HotSpot");
+
+        assertThat(run(Map.of("SHOW_OPTIONS", "1")).inputReader().readLine())
+                .contains("-Xmx256m")
+                .doesNotContain("-Xlog", "-Xshare", "SharedArchiveFile");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "broker -c broker.conf, true",
+        "broker brokerName=a, true",
+        "console, true",
+        "@arguments, true",
+        "doctor, false",
+        "broker add b, false",
+        "broker -c broker.conf -p, false",
+        "console add-user ann, false"
+    })
+    void onlyAServerGetsOptionsWithAPortOrALogFile(String arguments, boolean isServer) throws Exception {
+        List<String> exclusive = List.of(
+                "-Dcom.sun.management.jmxremote.port=9010",
+                "-agentlib:jdwp=transport=dt_socket,server=y,address=5005",
+                "-javaagent:exporter.jar=9404:config.yaml",
+                "-javaagent:jolokia.jar=port=8778,host=localhost",
+                "-Xlog:gc:file=gc.log");
+        List<String> shared = List.of("-Djavax.net.ssl.trustStore=ca.p12", "-javaagent:tracing-2.10.jar");
+        String all = String.join(" ", exclusive) + " " + String.join(" ", shared);
+
+        List<String> options = List.of(run(Map.of("SHOW_OPTIONS", "1", "JAVA_OPT_EXT", all), arguments)
+                .inputReader()
+                .readLine()
+                .split(" ", -1));
+
+        assertThat(options).containsAll(shared);
+        assertThat(exclusive).allMatch(option -> options.contains(option) == isServer);
+        assertThat(Path.of("..", "pharos")).content().contains("'" + NodeProcesses.EXCLUSIVE_OPTION + "'");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"C", "POSIX", ""})
     void asciiLocaleBecomesUtf8(String locale) throws Exception {
@@ -121,6 +165,10 @@ class LauncherTest {
     }
 
     private Process run(Map<String, String> environment) throws IOException {
+        return run(environment, "broker");
+    }
+
+    private Process run(Map<String, String> environment, String arguments) throws IOException {
         Path script = Files.copy(Path.of("..", "pharos"), directory.resolve("pharos"));
         Files.createFile(
                 Files.createDirectories(directory.resolve("app/target/pharos")).resolve("built"));
@@ -128,7 +176,8 @@ class LauncherTest {
         Files.writeString(java, "#!/bin/sh\necho started ${SHOW_CHARSET:+$(locale charmap)} ${SHOW_OPTIONS:+\"$@\"}\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
-        ProcessBuilder start = new ProcessBuilder("bash", script.toString(), "broker").redirectErrorStream(true);
+        ProcessBuilder start = new ProcessBuilder("bash", script.toString()).redirectErrorStream(true);
+        start.command().addAll(List.of(arguments.split(" ", -1)));
         start.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
         start.environment().putAll(environment);
         return start.start();
