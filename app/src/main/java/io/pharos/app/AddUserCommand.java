@@ -7,12 +7,13 @@ import static java.util.Objects.requireNonNullElse;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.app.internal.cli.Terminal;
+import io.pharos.app.internal.messaging.LineReader;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -31,6 +32,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Adds a console user, or replaces the password and role. Reads the password from standard input.")
 final class AddUserCommand implements Callable<Integer> {
+    private static final int MAX_PASSWORD_BYTES = 4_096;
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -69,6 +72,15 @@ final class AddUserCommand implements Callable<Integer> {
         if (terminal != null) {
             return new String(requireNonNullElse(terminal.readPassword("Password: "), new char[0]));
         }
-        return requireNonNullElse(new BufferedReader(new InputStreamReader(environment.in(), UTF_8)).readLine(), "");
+        try {
+            byte[] line = requireNonNullElse(new LineReader(environment.in(), MAX_PASSWORD_BYTES).next(), new byte[0]);
+            // Windows PowerShell adds its own byte order mark to that of a file.
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(line)).toString().replaceFirst("^\uFEFF+", "");
+        } catch (CharacterCodingException otherEncoding) {
+            throw new IllegalArgumentException(
+                    "the password is not UTF-8, so no browser could send it; convert it", otherEncoding);
+        } catch (IOException unreadable) {
+            throw new IOException("the password cannot be read: " + unreadable.getMessage(), unreadable);
+        }
     }
 }

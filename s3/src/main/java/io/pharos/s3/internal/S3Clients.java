@@ -1,8 +1,13 @@
 package io.pharos.s3.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.pharos.store.internal.object.S3Settings;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -79,7 +84,7 @@ final class S3Clients {
         try {
             Profile profile = ProfileFile.builder()
                     .type(ProfileFile.Type.CREDENTIALS)
-                    .content(file)
+                    .content(new ByteArrayInputStream(withoutByteOrderMark(Files.readAllBytes(file))))
                     .build()
                     .profile("default")
                     .orElseThrow();
@@ -87,10 +92,18 @@ final class S3Clients {
                     profile.property("aws_access_key_id").orElseThrow(),
                     profile.property("aws_secret_access_key").orElseThrow(),
                     profile.property("aws_session_token").orElse("")));
-        } catch (RuntimeException mayQuoteSecrets) {
+        } catch (IOException | RuntimeException mayQuoteSecrets) {
             throw SdkClientException.create("the credentials file " + file + " is unreadable or incomplete; it needs a"
                     + " [default] section with aws_access_key_id and aws_secret_access_key");
         }
+    }
+
+    /** Editors on Windows write a mark, and PowerShell writes UTF-16. The SDK reads only plain UTF-8. */
+    private static byte[] withoutByteOrderMark(byte[] content) {
+        boolean isUtf16 = content.length > 0 && (content[0] == (byte) 0xFF || content[0] == (byte) 0xFE);
+        return new String(content, isUtf16 ? UTF_16 : UTF_8)
+                .replace("\uFEFF", "")
+                .getBytes(UTF_8);
     }
 
     private static AwsCredentials convert(S3Settings.Credentials given) {

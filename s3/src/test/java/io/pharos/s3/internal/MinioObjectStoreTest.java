@@ -10,8 +10,11 @@ import io.pharos.store.internal.object.S3Settings;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.Minio;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +82,11 @@ class MinioObjectStoreTest extends ObjectStoreContract {
 
             Files.writeString(file, content + Minio.SECRET_KEY);
             assertThat(rotating.list("")).isEmpty();
+
+            for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+                Files.writeString(file, "\uFEFF" + content + Minio.SECRET_KEY + "\r\n", encoding);
+                assertThat(rotating.list("")).isEmpty();
+            }
 
             Files.writeString(file, Minio.SECRET_KEY);
             assertThatThrownBy(() -> rotating.list(""))

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Splits input at LF or CRLF, and also at CR if the first line ends with one. UTF-16 with a byte order mark becomes
  * UTF-8. All other input keeps its bytes, except for UTF-8 byte order marks.
  */
-final class LineReader {
+public final class LineReader {
     /** The three bytes of the UTF-8 mark, one character each. */
     private static final String UTF_8_MARK = "\u00EF\u00BB\u00BF";
 
@@ -30,13 +30,13 @@ final class LineReader {
     private boolean splitsAtCr;
     private boolean afterCr;
 
-    LineReader(InputStream in, int maxBytes) {
+    public LineReader(InputStream in, int maxBytes) {
         this.in = new BufferedInputStream(in);
         this.maxBytes = maxBytes;
     }
 
     /** The next line without its end; null at the end of the input. */
-    byte @Nullable [] next() throws IOException {
+    public byte @Nullable [] next() throws IOException {
         if (text == null) {
             isUtf16 = startsWithUtf16Mark();
             // ISO 8859-1 maps each byte to one character and back.
