@@ -7,6 +7,7 @@ import io.pharos.console.internal.Console;
 import io.pharos.console.internal.ConsoleConfig;
 import io.pharos.console.internal.auth.SignIn;
 import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.console.internal.http.PathPrefix;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.internal.TlsFiles;
 import java.io.IOException;
@@ -70,6 +71,20 @@ final class ConsoleCommand extends ClientCommand {
             description = "The header of --proxy. Default: " + SignIn.DEFAULT_HEADER + ".")
     private @Nullable String proxyHeader;
 
+    @Option(
+            names = "--path-prefix",
+            paramLabel = "PATH",
+            description = "The path under which a proxy serves the console, such as /pharos.")
+    private String pathPrefix = "";
+
+    private PathPrefix prefix() {
+        try {
+            return PathPrefix.parse(pathPrefix);
+        } catch (IllegalArgumentException invalid) {
+            throw usage("--path-prefix: " + invalid.getMessage());
+        }
+    }
+
     private SignIn signIn() {
         if (proxies != null && users == null && !clusterUsers) {
             throw usage("--proxy requires --users or --cluster-users, which say what each person may do");
@@ -109,7 +124,8 @@ final class ConsoleCommand extends ClientCommand {
                 hostNames,
                 ConsoleConfig.DEFAULT_PROBE_TIMEOUT,
                 httpsKey == null ? null : new TlsFiles.Source(httpsCertificate, httpsKey, null, null),
-                signIn());
+                signIn(),
+                prefix());
         try (Console console = Console.bind(config, Clock.system())) {
             console.start();
             if (!config.hasLogin()

@@ -1,5 +1,6 @@
 package io.pharos.app;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +17,8 @@ import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
 import io.pharos.console.internal.Console;
 import io.pharos.console.internal.ConsoleConfig;
+import io.pharos.console.internal.auth.Sessions;
+import io.pharos.console.internal.auth.UsersFile;
 import io.pharos.console.internal.demo.DemoShop;
 import io.pharos.remoting.TlsClientConfig;
 import io.pharos.remoting.internal.TlsFiles;
@@ -31,6 +34,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -70,7 +74,7 @@ class ConsoleCommandTest {
 
             assertThat(log)
                     .contains("console port " + taken.getLocalPort() + " is not available")
-                    .doesNotContain("listener failed");
+                    .doesNotContain("listener failed", "pharos: broker stopped");
             assertThat(Path.of(printed("data", log))).doesNotExist();
         }
     }
@@ -162,6 +166,8 @@ class ConsoleCommandTest {
         "console --https-key missing, 2, give both",
         "console --listen 0 --https-cert missing --https-key missing, 1, the certificate for HTTPS cannot be used",
         "console --host http://a, 2, must be a DNS name",
+        "console --path-prefix http://mq/pharos, 2, must be a path such as /pharos",
+        "console --path-prefix /topics/, 2, the console itself uses /topics",
         "console add-user ann --users missing, 2, at least 8 characters",
         "standalone --demo --data mine, 1, leave out --data",
         "standalone --demo -c broker.conf --replicas 3, 1, leave out --configFile and --replicas",
@@ -187,9 +193,34 @@ class ConsoleCommandTest {
                 .isEqualTo("rw-------");
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTF-8, 2", "UTF-16LE, 1"})
+    void byteOrderMarkIsNoPartOfAPassword(Charset encoding, int marks) throws Exception {
+        Path file = directory.resolve("users");
+        String input = "\uFEFF".repeat(marks) + "上海 password\r\n";
+
+        assertThat(run(input.getBytes(encoding), "console add-user ann --users " + file))
+                .isZero();
+
+        assertThat(new Sessions(UsersFile.open(file), Clock.system()).login("ann", "上海 password", "here"))
+                .isPresent();
+    }
+
+    @Test
+    void passwordInAnotherEncodingIsRefused() {
+        byte[] input = "pässword-1\n".getBytes(ISO_8859_1);
+
+        assertThat(run(input, "console add-user ann --users " + directory.resolve("users")))
+                .isEqualTo(2);
+        assertThat(output.toString()).contains("is not UTF-8");
+    }
+
     private int run(String input, String line) {
-        Environment environment =
-                new Environment(Map.of(), new ByteArrayInputStream(input.getBytes(UTF_8)), false, false);
+        return run(input.getBytes(UTF_8), line);
+    }
+
+    private int run(byte[] input, String line) {
+        Environment environment = new Environment(Map.of(), new ByteArrayInputStream(input), false, false);
         return Cli.run(environment, new PrintWriter(output, true), new PrintWriter(output, true), line.split(" ", -1));
     }
 

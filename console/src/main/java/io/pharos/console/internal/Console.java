@@ -42,6 +42,9 @@ public final class Console implements AutoCloseable {
     private static final int IDLE_MILLIS_AT_LIMIT = 2_000;
     private static final int MAX_REQUEST_BYTES = 1 << 20;
 
+    /** A proxy for single sign-on passes on its cookies, which hold tokens, and may list all groups of a person. */
+    private static final int MAX_HEADER_BYTES = 64 << 10;
+
     private final ConsoleConfig config;
     private final Clock clock;
     private final @Nullable UsersFile users;
@@ -97,7 +100,7 @@ public final class Console implements AutoCloseable {
         InetAddress address = config.listen().getAddress();
         String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
         return (https == null ? "http://" : "https://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                + channel.socket().getLocalPort();
+                + channel.socket().getLocalPort() + config.prefix().path();
     }
 
     /** Starts to serve, unless the console is already closed. */
@@ -140,10 +143,10 @@ public final class Console implements AutoCloseable {
         Set<String> hostNames = new HashSet<>(config.hostNames());
         hostNames.add(config.listen().getHostString());
         Sessions sessions = new Sessions(users, config.signIn().clusterUsers() ? cluster.users() : null, clock);
-        Assets assets = new Assets();
+        Assets assets = new Assets(config.prefix());
         javalin.routes.before(new RequestGuard(config.hasLogin(), hostNames, assets.importMapHash()));
         Router router = new Router(javalin.routes, sessions, config.signIn());
-        new SessionApi(sessions).register(router);
+        new SessionApi(sessions, config.prefix()).register(router);
         cluster.register(router);
         assets.register(javalin.routes);
     }
@@ -151,6 +154,8 @@ public final class Console implements AutoCloseable {
     private ServerConnector connector(Server jetty, HttpConfiguration http) {
         // RequestGuard checks the host name.
         http.addCustomizer(new SecureRequestCustomizer(false));
+        http.addCustomizer(config.prefix());
+        http.setRequestHeaderSize(MAX_HEADER_BYTES);
         ServerConnector connector = new ServerConnector(
                 jetty, 1, 1, AbstractConnectionFactory.getFactories(https, new HttpConnectionFactory(http)));
         try {

@@ -2,6 +2,7 @@ package io.pharos.console.internal;
 
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.console.internal.auth.SignIn;
+import io.pharos.console.internal.http.PathPrefix;
 import io.pharos.remoting.internal.TlsFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -25,8 +26,21 @@ public record ConsoleConfig(
         Set<String> hostNames,
         Duration probeTimeout,
         TlsFiles.@Nullable Source https,
-        SignIn signIn) {
+        SignIn signIn,
+        PathPrefix prefix) {
     public static final Duration DEFAULT_PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Settings without a path prefix. */
+    public ConsoleConfig(
+            AdminConfig cluster,
+            InetSocketAddress listen,
+            @Nullable Path users,
+            Set<String> hostNames,
+            Duration probeTimeout,
+            TlsFiles.@Nullable Source https,
+            SignIn signIn) {
+        this(cluster, listen, users, hostNames, probeTimeout, https, signIn, PathPrefix.NONE);
+    }
 
     /** Settings with no other login than that of the users file. */
     public ConsoleConfig(

@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class UsersFile {
     private static final Logger LOG = LoggerFactory.getLogger(UsersFile.class);
-    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.@-]{1,64}");
+
+    /** Includes what is common in the names that a proxy sends: e-mail addresses, and the dot in transcribed names. */
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{M}\\p{N}_.@+'·-]{1,64}");
+
     private static final int MIN_PASSWORD = 8;
     private static final int MAX_BYTES = 1 << 20;
 
@@ -161,7 +164,7 @@ public final class UsersFile {
 
     private static void checkName(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("the name must be 1 to 64 letters, digits or characters of _.@-");
+            throw new IllegalArgumentException("the name must be 1 to 64 letters, digits or characters of _.@-+'·");
         }
     }
 

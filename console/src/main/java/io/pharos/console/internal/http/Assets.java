@@ -21,24 +21,33 @@ import java.util.regex.Pattern;
 
 /** Serves the pages from the jar, and their libraries from WebJars. */
 public final class Assets {
+    /** The first segments of the pages' paths. */
+    static final List<String> SECTIONS =
+            List.of("topics", "groups", "messages", "brokers", "users", "quotas", "storage");
+
     private static final String ROOT = "/io/pharos/console/web/";
     private static final Pattern FILE = Pattern.compile("(?:[a-z]+/)*[a-z0-9-]+\\.(js|css|svg)");
     private static final Pattern IMPORT_MAP = Pattern.compile("(?s)<script type=\"importmap\">(.*?)</script>");
     private static final Map<String, String> TYPES =
             Map.of("js", "text/javascript; charset=utf-8", "css", "text/css; charset=utf-8", "svg", "image/svg+xml");
 
-    /** Each start has its own asset URLs, so browsers can cache them. Browsers normalize line ends before hashing. */
-    private final String index = new String(read(ROOT + "index.html").orElseThrow(), UTF_8)
-            .replace(
-                    "/assets/",
-                    "/assets/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/")
-            .replace("\r\n", "\n");
+    private final String index;
 
     private final Map<String, String> libraries = Map.of(
             "lib/preact.js", webJar("preact") + "dist/preact.module.js",
             "lib/preact-hooks.js", webJar("preact") + "hooks/dist/hooks.module.js",
             "lib/uplot.js", webJar("uplot") + "dist/uPlot.esm.js",
             "lib/uplot.css", webJar("uplot") + "dist/uPlot.min.css");
+
+    /** The scripts learn the prefix from their own URL. */
+    public Assets(PathPrefix prefix) {
+        // Each start has its own asset URLs, so browsers can cache them.
+        String version = Long.toHexString(ThreadLocalRandom.current().nextLong());
+        index = new String(read(ROOT + "index.html").orElseThrow(), UTF_8)
+                .replace("/assets/", prefix.path() + "/assets/" + version + "/")
+                // Browsers normalize line ends before hashing.
+                .replace("\r\n", "\n");
+    }
 
     /** The Content-Security-Policy source that allows the page's import map. */
     public String importMapHash() {
@@ -50,7 +59,7 @@ public final class Assets {
     public void register(RoutesConfig routes) {
         routes.get("/assets/{version}/<file>", this::file);
         routes.get("/", this::page);
-        for (String section : List.of("topics", "groups", "messages", "brokers", "users", "quotas", "storage")) {
+        for (String section : SECTIONS) {
             routes.get("/" + section, this::page);
             routes.get("/" + section + "/<view>", this::page);
         }

@@ -147,7 +147,7 @@ public final class Router {
             throw new ApiException(
                     400, null, "the proxy must replace the header " + signIn.header() + ", not add to it");
         }
-        return names.isEmpty() || names.get(0).isBlank() ? null : names.get(0);
+        return names.isEmpty() || names.get(0).isBlank() ? null : SignIn.nameIn(names.get(0));
     }
 
     User user(Context context) {

@@ -17,8 +17,10 @@ public final class SessionApi {
     private static final String PATH = "/api/session";
 
     private final Sessions sessions;
+    private final String cookiePath;
 
-    public SessionApi(Sessions sessions) {
+    public SessionApi(Sessions sessions, PathPrefix prefix) {
+        cookiePath = prefix.path() + "/api";
         this.sessions = sessions;
     }
 
@@ -74,10 +76,10 @@ public final class SessionApi {
         return Map.of();
     }
 
-    private static void setCookie(Context context, String token, int maxAgeSeconds) {
+    private void setCookie(Context context, String token, int maxAgeSeconds) {
         boolean behindTls = context.req().isSecure()
                 || requireNonNullElse(context.header("Origin"), "").startsWith("https:");
-        context.cookie(
-                new Cookie(cookieName(context), token, "/api", maxAgeSeconds, behindTls, true, null, SameSite.STRICT));
+        context.cookie(new Cookie(
+                cookieName(context), token, cookiePath, maxAgeSeconds, behindTls, true, null, SameSite.STRICT));
     }
 }

@@ -1,6 +1,7 @@
 import { createContext } from "preact";
 import { useContext, useEffect, useState } from "preact/hooks";
 import { t } from "./i18n.js";
+import { PREFIX } from "./router.js";
 
 export class ApiError extends Error {
     /**
@@ -27,6 +28,20 @@ export const useSeesCluster = () => useContext(SeesCluster);
 /** @param {unknown} failure */
 export const asError = (failure) => (failure instanceof Error ? failure : new Error(String(failure)));
 
+let hasResponded = false;
+
+/**
+ * A proxy whose session has ended redirects or refuses a request itself. It signs people in only for a whole page.
+ * @param {Response} response
+ * @param {{error?: string} | null} result
+ */
+function followProxy(response, result) {
+    const isRefused = response.type === "opaqueredirect" || (response.status === 401 && !result?.error);
+    // A proxy that refuses every request would otherwise cause a loop.
+    if (isRefused && hasResponded) location.reload();
+    hasResponded ||= response.ok;
+}
+
 /**
  * @template T
  * @param {string} method
@@ -35,14 +50,16 @@ export const asError = (failure) => (failure instanceof Error ? failure : new Er
  * @returns {Promise<T>}
  */
 export async function request(method, path, body) {
-    const response = await fetch(`/api${path}`, {
+    const response = await fetch(`${PREFIX}/api${path}`, {
         method,
-        headers: { "Content-Type": "application/json", "X-Requested-With": "pharos" },
+        redirect: "manual",
+        headers: { Accept: "application/json", "Content-Type": "application/json", "X-Requested-With": "pharos" },
         body: body && JSON.stringify(body),
     }).catch(() => {
         throw new ApiError(0, t("The console does not respond. Check that it is still running."));
     });
     const result = await response.json().catch(() => null);
+    followProxy(response, result);
     if (response.status === 401) dispatchEvent(new Event("pharos:logged-out"));
     if (!response.ok || !result) {
         throw new ApiError(response.status, result?.error ?? `HTTP ${response.status}`, result?.field);

@@ -1,3 +1,25 @@
+import { options } from "preact";
+
+/** The path prefix of the console, or "". Pages write their paths without it. */
+export const PREFIX = new URL("../../..", import.meta.url).pathname.slice(0, -1);
+
+/**
+ * No page's path begins like the prefix.
+ * @param {string} url
+ */
+const hasPrefix = (url) => `${url.split(/[?#]/)[0]}/`.startsWith(`${PREFIX}/`);
+
+/** @param {string} url */
+const withPrefix = (url) => (url.startsWith("/") && !hasPrefix(url) ? PREFIX + url : url);
+
+// Links get the prefix here, so that they also work in a new tab.
+const previousHook = options.vnode;
+options.vnode = (node) => {
+    const link = /** @type {{href?: unknown}} */ (node.props);
+    if (node.type === "a" && typeof link.href === "string") link.href = withPrefix(link.href);
+    previousHook?.(node);
+};
+
 /**
  * Builds a path and encodes its values: path`/topics/${name}`.
  * @param {TemplateStringsArray} parts
@@ -16,7 +38,8 @@ export function withQuery(base, fields) {
 }
 
 export function segments() {
-    return location.pathname
+    return withPrefix(location.pathname)
+        .slice(PREFIX.length)
         .split("/")
         .filter(Boolean)
         .map((segment) => {
@@ -36,7 +59,7 @@ export const query = (name) => new URLSearchParams(location.search).get(name) ??
  * @param {boolean} [replace] whether to replace the current history entry
  */
 export function navigate(url, replace) {
-    history[replace ? "replaceState" : "pushState"](null, "", url);
+    history[replace ? "replaceState" : "pushState"](null, "", withPrefix(url));
     dispatchEvent(new Event("popstate"));
 }
 
