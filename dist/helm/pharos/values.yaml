@@ -17,6 +17,7 @@ replicas: 3
 stopWaitSeconds: 3600
 
 # The pods' addresses. They may register brokers and administer the cluster, so narrow the list and set auth.secret.
+# If pods have public IPv6 addresses, as on EKS, add their range.
 podNetworks: [10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7"]
 
 clusterDomain: cluster.local
@@ -109,6 +110,18 @@ console:
   usersSecret: ""
   # Further DNS names under which browsers reach it.
   hosts: []
+  # Lets the brokers' users log in, each with its own rights. It needs auth.secret, and runs the console too.
+  clusterUsers: false
+  # The path under which an ingress or a proxy serves it, such as /pharos.
+  pathPrefix: ""
+  # Single sign-on: a proxy authenticates people, and names them in a header.
+  proxy:
+    header: X-Forwarded-User
+    # A container that runs the proxy in the console's pod, and passes requests to 127.0.0.1:8080. The Service exposes its port.
+    container: {}
+    port: 4180
+    # Or the addresses of a proxy elsewhere. Every process at one of them can claim any name.
+    addresses: []
 
 apply:
   # The text of a file for 'pharos apply', which runs after each install and upgrade: --set-file apply.file=cluster.yaml

@@ -88,9 +88,16 @@ containers:
       # A stalled server is restarted without the stop hook's long wait.
       terminationGracePeriodSeconds: 90
     readinessProbe:
+      {{- if and (eq .role "broker") (gt (int .replicas) 1) }}
+      exec:
+        # A rollback to a chart without the script removes it from running pods, which must keep their traffic.
+        command: [bash, -c, '[ ! -e "$0" ] || exec "$0" "$1"', /etc/pharos/scripts/ready, {{ add .port 10000 | quote }}]
+      timeoutSeconds: 10
+      {{- else }}
       httpGet: {path: /readyz, port: metrics}
-      periodSeconds: 5
       timeoutSeconds: 5
+      {{- end }}
+      periodSeconds: 5
     {{- if gt (int .replicas) 1 }}
       # Cluster DNS usually caches a pod's old address for up to 30 s, so a rollout must not go on sooner.
       # minReadySeconds would not do: many Kubernetes versions ignore it under the Parallel policy.

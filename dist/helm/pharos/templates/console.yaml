@@ -1,4 +1,16 @@
-{{- if .Values.console.usersSecret }}
+{{- $console := .Values.console }}
+{{- $proxy := $console.proxy | default dict }}
+{{- $proxies := concat ($proxy.addresses | default list) (empty $proxy.container | ternary list (list "127.0.0.1")) }}
+{{- if and $console.clusterUsers (not .Values.auth.secret) }}
+{{- fail "console.clusterUsers needs auth.secret, because the brokers check those users" }}
+{{- end }}
+{{- if and $proxies (not (or $console.usersSecret $console.clusterUsers)) }}
+{{- fail "console.proxy needs console.usersSecret or console.clusterUsers, which say what each person may do" }}
+{{- end }}
+{{- if and (not $proxies) (ne ($proxy.header | default "X-Forwarded-User") "X-Forwarded-User") }}
+{{- fail "console.proxy.header needs console.proxy.container or console.proxy.addresses" }}
+{{- end }}
+{{- if or $console.usersSecret $console.clusterUsers }}
 {{- $name := print (include "pharos.name" .) "-console" }}
 {{- $labels := print (include "pharos.labels" .) "\napp.kubernetes.io/component: console" }}
 {{- $hosts := list $name (print $name "." .Release.Namespace) (print $name "." .Release.Namespace ".svc") (print $name "." (include "pharos.domain" .)) }}
@@ -11,6 +23,9 @@ spec:
   selector: {{- $labels | nindent 4 }}
   ports:
     - {name: http, port: 8080, targetPort: http}
+    {{- if $proxy.container }}
+    - {name: proxy, port: {{ $proxy.port | default 4180 | int }}}
+    {{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -35,7 +50,19 @@ spec:
             - /etc/pharos/scripts/pharos
             - console
             - --listen=0.0.0.0:8080
+            {{- if $console.usersSecret }}
             - --users=/etc/pharos/console/users
+            {{- end }}
+            {{- if $console.clusterUsers }}
+            - --cluster-users
+            {{- end }}
+            {{- with $proxies }}
+            - {{ print "--proxy=" (join ";" .) | quote }}
+            - --proxy-header={{ $proxy.header | default "X-Forwarded-User" }}
+            {{- end }}
+            {{- with $console.pathPrefix }}
+            - --path-prefix={{ . }}
+            {{- end }}
             - --host={{ concat $hosts .Values.console.hosts | join "," }}
           env:
             - {name: NAMESRV_ADDR, value: {{ include "pharos.nameServers" . | quote }}}
@@ -49,9 +76,17 @@ spec:
             httpGet: {path: /, port: http}
             timeoutSeconds: 5
           volumeMounts:
+            {{- if $console.usersSecret }}
             - {name: users, mountPath: /etc/pharos/console}
+            {{- end }}
             {{- include "pharos.mounts" . | nindent 12 }}
+        {{- with $proxy.container }}
+        {{- $restricted := (include "pharos.container" $ | fromYaml).securityContext }}
+        - {{ mergeOverwrite (dict "name" "proxy" "securityContext" $restricted) . | toJson }}
+        {{- end }}
       volumes:
-        - {name: users, secret: {secretName: {{ quote .Values.console.usersSecret }}, defaultMode: 288}} # 0440
+        {{- with $console.usersSecret }}
+        - {name: users, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
+        {{- end }}
         {{- include "pharos.volumes" (dict "root" .) | nindent 8 }}
 {{- end }}

@@ -116,7 +116,8 @@ class ChartPodsTest {
     @Test
     void securedNodeKeepsItsMessagesThroughAnUpgrade() throws Exception {
         options.add("--set=tier.url=file:///var/lib/pharos/tier");
-        List<Node> first = render("--set=replicas=1");
+        List<Node> first = render(
+                "--set=replicas=1,console.clusterUsers=true,console.pathPrefix=/mq,console.proxy.container.image=proxy");
         deploy(first);
         assertThat(kubelet.runJob(first, "pharos-configure").succeed()).contains("+ topic orders", "+ user shop");
         Pod before = kubelet.pod("pharos-broker-a-0");
@@ -263,6 +264,46 @@ class ChartPodsTest {
     }
 
     @Test
+    void upgradeRepairsAGroupWhoseBrokersAllFail() throws Exception {
+        options.add("--set=tls.secret=");
+        List<Node> first = render();
+        deploy(first);
+        kubelet.runJob(first, "pharos-configure").succeed();
+        Pod last = kubelet.pod("pharos-broker-a-2");
+        last.exec(PHAROS, "produce", "orders", "hello", "--timeout=30s").succeed();
+        for (Pod broker : kubelet.pods(Map.of("pharos.io/group", "broker-a"))) {
+            // The pod outlives its container.
+            Programs.kill(broker.process());
+        }
+        assertThat(last.passes("readinessProbe")).isFalse();
+
+        deploy(render("--set=broker.memory=900Mi"));
+
+        assertThat(kubelet.pod("pharos-broker-a-0")
+                        .exec(PHAROS, "consume", "orders", "--count=1", "--idle=1m", "--timeout=30s")
+                        .succeed())
+                .contains("hello");
+    }
+
+    @Test
+    void nameServerNamesTheRemedyForAPublicIpv6Address() throws Exception {
+        String start = "POD_IP=2001:db8::7 exec timeout 3 /etc/pharos/scripts/start nameserver";
+        Map<String, String> outputs =
+                Map.of("fc00::/7", "podNetworks lacks this pod's address", "2001:db8::/56", "waiting until");
+        for (var network : outputs.entrySet()) {
+            List<Node> release = render("--set=podNetworks={10.0.0.0/8," + network.getKey() + "}");
+            kubelet.store(release);
+            Pod pod = kubelet.create(
+                    "pharos-nameserver-0",
+                    Helm.find(release, "StatefulSet", "pharos-nameserver").at("spec.template"));
+
+            assertThat(Kubelet.exitCode(pod.spawn(List.of("bash", "-c", start), "start.log")))
+                    .isNotZero();
+            assertThat(pod.log("start.log")).contains(network.getValue());
+        }
+    }
+
+    @Test
     void plaintextClusterIsUpgradedAndScaledUnderLoad() throws Exception {
         options.add("--set=tls.secret=");
         upgradeAndScale();
@@ -377,6 +418,11 @@ class ChartPodsTest {
                 "console", Helm.find(release, "Deployment", "pharos-console").at("spec.template"));
         console.start();
         kubelet.awaitReady(console);
+        if (console.container().texts("command").contains("--cluster-users")) {
+            assertThat(console.exec("curl", "-s", "-HX-Forwarded-User:shop", "http://127.0.0.1:8080/mq/api/session")
+                            .succeed())
+                    .contains("\"name\":\"shop\"", "\"clusterUser\":true");
+        }
         kubelet.delete(console);
     }
 

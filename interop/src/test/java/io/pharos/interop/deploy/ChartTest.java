@@ -154,6 +154,37 @@ class ChartTest {
                 });
     }
 
+    @Test
+    void consoleOfTheGuideTrustsOnlyTheProxyInItsPod() throws IOException {
+        String guide = Files.readString(Path.of("../docs/cluster/kubernetes.md"));
+        Path values = Files.writeString(
+                helm.home().resolve("values.yaml"), guide.split("```yaml|```(?=\\s+The console then)", -1)[1]);
+
+        List<Node> release = helm.render("--set=auth.secret=auth", "--values=" + values);
+
+        Node pod = Helm.find(release, "Deployment", "pharos-console").at("spec.template.spec");
+        assertThat(pod.texts("containers.0.command"))
+                .contains(
+                        "--cluster-users",
+                        "--proxy=127.0.0.1",
+                        "--proxy-header=X-Forwarded-Email",
+                        "--path-prefix=/pharos");
+        assertThat(pod.text("containers.1.name")).isEqualTo("proxy");
+        assertThat(pod.text("containers.1.securityContext.allowPrivilegeEscalation"))
+                .isEqualTo("false");
+        assertThat(Helm.find(release, "Service", "pharos-console").text("spec.ports.1.port"))
+                .isEqualTo("4180");
+    }
+
+    @Test
+    void teamLoginsNeedNoUsersFile() {
+        List<Node> release = helm.render("--set=auth.secret=auth,console.clusterUsers=true,console.proxy=null");
+
+        assertThat(Helm.find(release, "Deployment", "pharos-console").toString())
+                .contains("--cluster-users")
+                .doesNotContain("/etc/pharos/console", "--proxy");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             replicas=2                                           | replicas
@@ -164,6 +195,8 @@ class ChartTest {
             external.host=h                                      | needs auth.secret
             auth.secret=a,external.host=h,external.brokerPorts=null | node ports for the group broker-a
             auth.secret=a,external.host=h,external.nameServerPort=30908 | gives pharos-broker-a-0 a node port of pharos-nameserver-0
+            console.clusterUsers=true                            | needs auth.secret
+            console.proxy.addresses={10.0.0.4}                   | needs console.usersSecret or console.clusterUsers
             groups={nameserver}                                  | give the group another one
             groups={a-name-that-is-too-long-for-the-labels-of-a-pod} | more than 52 characters
             """)

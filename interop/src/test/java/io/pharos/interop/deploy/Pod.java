@@ -161,6 +161,10 @@ final class Pod {
     }
 
     boolean passes(String probe) {
+        List<String> command = container().texts(probe + ".exec.command");
+        if (!command.isEmpty()) {
+            return exec(command.toArray(String[]::new)).code() == 0;
+        }
         Node get = container().at(probe + ".httpGet");
         try {
             URI uri = URI.create("http://" + address + ":" + port(get.text("port")) + get.text("path"));
