@@ -86,7 +86,15 @@ declare namespace Api {
     type History = Report<{ points: Point[] }>;
     type Size = { messages: number; bytes: number };
     type Letters = { pending: number; oldest: string | null; newest: string | null; growing: boolean };
-    type Finding = { check: string; subject: string; problem: string; remedy: string };
+    type Finding = {
+        check: string;
+        subject: string;
+        problem: string;
+        remedy: string;
+        group: string | null;
+        topic: string | null;
+    };
+    type Risk = { topic: string; messages: number; forSpace: boolean; leftMillis: number };
 
     type TopicSummary = {
         name: string;
@@ -131,6 +139,7 @@ declare namespace Api {
         paused: boolean;
         topics: string[];
         deadLetters: Letters | null;
+        atRisk: Risk[];
     };
     type Groups = Report<{ groups: GroupSummary[]; total: number }>;
     type Queue = {
@@ -172,6 +181,7 @@ declare namespace Api {
         leftTopics: { topic: string; unconsumed: number }[];
         lanes: Lane[];
         pausedLanes: string[];
+        atRisk: Risk[];
         deadLetters: Letters | null;
     };
     type Lane = {

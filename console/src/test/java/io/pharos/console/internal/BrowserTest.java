@@ -36,6 +36,7 @@ import io.pharos.testkit.TestPorts;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -495,7 +496,7 @@ class BrowserTest {
     }
 
     @Test
-    void lowersARetentionAfterAPreviewAndShowsTheStorage() {
+    void lowersARetentionAndShowsTheStorageAndTheComingLoss() {
         cluster.createTopic("orders", 1);
         ConsoleFixture.send(broker, "orders", "an order");
         open("/topics/orders");
@@ -510,6 +511,14 @@ class BrowserTest {
         link("Storage").click();
 
         assertThat(page.locator("tbody tr")).containsText(Pattern.compile("orders\\s*6 h\\s*Ordinary\\s*1"));
+
+        ConsoleFixture.commit(broker, "billing", "orders", 0);
+        cluster.brokerClock.setWallAhead(Duration.ofHours(5));
+        link("Overview").click();
+        assertThat(page.locator(".finding.bad")).containsText("pharos topic update orders --retention 12h");
+        assertThat(page.locator("td .badge")).hasText("Loss ahead");
+        page.locator(".finding a").click();
+        assertThat(page.locator(".banner.bad")).containsText("orders: the oldest of 1 expires in");
     }
 
     @Test

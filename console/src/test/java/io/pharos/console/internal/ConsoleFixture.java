@@ -30,6 +30,7 @@ import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.testcluster.Settings;
+import io.pharos.testcluster.SkippingClock;
 import io.pharos.testcluster.TestCluster;
 import io.pharos.testcluster.Users;
 import java.io.IOException;
@@ -51,6 +52,7 @@ final class ConsoleFixture implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     final AdminClient admin;
+    final SkippingClock brokerClock = new SkippingClock();
     private final TestCluster servers;
     private final AdminConfig config;
     private final Deque<Runnable> cleanup = new ArrayDeque<>();
@@ -58,6 +60,7 @@ final class ConsoleFixture implements AutoCloseable {
     ConsoleFixture(Path directory) throws Exception {
         servers = TestCluster.local(directory)
                 .brokerSettings("mappedFileSizeCommitLog=8388608", "permissionGraceSeconds=0")
+                .brokerClock(brokerClock)
                 .start();
         cleanup.push(servers::close);
         config = new AdminConfig(servers.nameServerAddresses(), TIMEOUT, null, null);

@@ -13,6 +13,7 @@ import io.pharos.console.internal.http.Router;
 import io.pharos.console.internal.http.Routes;
 import io.pharos.protocol.auth.Credential;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 /** All API routes that use the cluster. Only drains and the samples for charts run in the background. */
@@ -92,14 +93,14 @@ public final class ClusterApi implements AutoCloseable {
         Routes routes = new Routes();
         routes.afterChange(() -> {
             snapshots.invalidate();
-            shared.findings.invalidate();
+            shared.invalidate();
         });
         routes.reportMissing(snapshots.deadGroups::get);
         new OverviewApi(snapshots, new TeamFindings(shared, history), reader.clock()).register(routes);
         new HistoryApi(reader, snapshots, history).register(routes);
         new TopicApi(reader, writer, snapshots).register(routes);
         new RepairApi(writer).register(routes);
-        new GroupApi(reader, writer, snapshots).register(routes);
+        new GroupApi(reader, writer, snapshots, () -> factsFor(snapshots)).register(routes);
         new MessageApi(reader, writer, config, new SearchQueue(searches)).register(routes);
         new BrokerApi(reader, writer, drains).register(routes);
         new UserApi(reader, writer).register(routes);
@@ -108,6 +109,11 @@ public final class ClusterApi implements AutoCloseable {
         new LiteApi(reader).register(routes);
         new ReplicationApi(reader, snapshots).register(routes);
         return routes;
+    }
+
+    /** Only a right on the cluster shows coming losses, so they are read with the console's credential. */
+    private GroupFacts factsFor(Snapshots user) {
+        return new GroupFacts(user.inventory.get(), history.isDenied() ? Map.of() : shared.risks.get());
     }
 
     @Override

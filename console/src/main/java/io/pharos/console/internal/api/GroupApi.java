@@ -19,6 +19,7 @@ import io.pharos.console.internal.http.Routes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The routes under {@code /api/groups}, except those for dead letters. */
@@ -26,15 +27,17 @@ final class GroupApi {
     private final AdminClient reader;
     private final AdminClient writer;
     private final Snapshots snapshots;
+    private final Supplier<GroupFacts> facts;
 
-    GroupApi(AdminClient reader, AdminClient writer, Snapshots snapshots) {
+    GroupApi(AdminClient reader, AdminClient writer, Snapshots snapshots, Supplier<GroupFacts> facts) {
+        this.facts = facts;
         this.reader = reader;
         this.writer = writer;
         this.snapshots = snapshots;
     }
 
     void register(Routes routes) {
-        routes.read("/api/groups", new GroupList(snapshots)::read);
+        routes.read("/api/groups", new GroupList(snapshots, facts)::read);
         routes.read("/api/groups/{group}", this::describe);
         routes.read(
                 "/api/groups/{group}/reset",
@@ -103,7 +106,7 @@ final class GroupApi {
         return Routes.report(
                 "group",
                 QueueAges.describe(reader, Scope.ALL, name)
-                        .map(group -> snapshots.inventory.get().withLetters(group, name)));
+                        .map(group -> facts.get().addTo(group, name)));
     }
 
     private List<Outcome> reset(Input input) {

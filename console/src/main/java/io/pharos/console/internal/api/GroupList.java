@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Responds with a page of the consumer groups. */
-record GroupList(Snapshots snapshots) {
+record GroupList(Snapshots snapshots, Supplier<GroupFacts> latestFacts) {
     private enum Sort {
         NAME(GroupSelection.Sort.NAME),
         LAG(GroupSelection.Sort.LAG),
@@ -41,12 +42,12 @@ record GroupList(Snapshots snapshots) {
                 input.choice("state", GroupSelection.State.class),
                 requireNonNullElse(input.offset("minLag"), 0L),
                 Duration.ofSeconds(input.integer("minAgeSeconds", 0, Integer.MAX_VALUE, 0)));
-        Inventory inventory = snapshots.inventory.get();
+        GroupFacts facts = latestFacts.get();
         if (sort != Sort.NAME || input.flag("reverse") || !selection.equals(GroupSelection.ALL)) {
             Partial<List<Summary>> groups = (all ? snapshots.allGroups : snapshots.userGroups).get();
-            List<Summary> sorted = ordering(inventory).apply(input, select(selection, groups.value(), inventory));
+            List<Summary> sorted = ordering(facts).apply(input, select(selection, groups.value(), facts));
             Listing<Summary> listing = Listing.of(input, sorted, Summary::name);
-            return listing.report("groups", rows(groups.map(found -> listing.page()), inventory));
+            return listing.report("groups", rows(groups.map(found -> listing.page()), facts));
         }
         Partial<List<String>> names = snapshots.groupNames.get();
         Listing<String> listing = Listing.of(
@@ -57,28 +58,28 @@ record GroupList(Snapshots snapshots) {
                 name -> name);
         // Members and lag cost requests for each group, so only those of this page are read.
         return listing.report(
-                "groups", rows(snapshots.groups(Set.copyOf(listing.page())).plus(names.failures()), inventory));
+                "groups", rows(snapshots.groups(Set.copyOf(listing.page())).plus(names.failures()), facts));
     }
 
-    private static Ordering<Summary> ordering(Inventory inventory) {
+    private static Ordering<Summary> ordering(GroupFacts facts) {
         return new Ordering<Summary>()
                 .asGiven("name")
                 .asGiven("lag")
                 .asGiven("age")
                 .asGiven("state")
                 .byNumber("members", Summary::members)
-                .byNumber("letters", group -> letters(inventory, group).pending());
+                .byNumber("letters", group -> facts.letters(group.name()).pending());
     }
 
-    /** A group that makes dead letters needs attention, as one with a finding does. */
-    private static List<Summary> select(GroupSelection selection, List<Summary> groups, Inventory inventory) {
+    /** A group that makes dead letters or will lose messages needs attention, as one with a finding does. */
+    private static List<Summary> select(GroupSelection selection, List<Summary> groups, GroupFacts facts) {
         Map<String, Summary> byName = groups.stream().collect(Collectors.toMap(Summary::name, Function.identity()));
         List<Summary> judged = groups.stream()
                 .map(group -> new Summary(
                         group.name(),
                         group.members(),
                         group.lag(),
-                        group.findings() + (letters(inventory, group).growing() ? 1 : 0),
+                        group.findings() + (facts.needsAttention(group.name()) ? 1 : 0),
                         group.topics(),
                         group.paused(),
                         group.ageMillis()))
@@ -88,13 +89,9 @@ record GroupList(Snapshots snapshots) {
                 .toList();
     }
 
-    private static Inventory.Letters letters(Inventory inventory, Summary group) {
-        return requireNonNullElse(inventory.lettersOf(group.name()), Inventory.Letters.NONE);
-    }
-
-    private static Partial<?> rows(Partial<List<Summary>> page, Inventory inventory) {
+    private static Partial<?> rows(Partial<List<Summary>> page, GroupFacts facts) {
         return page.map(groups -> groups.stream()
-                .map(group -> inventory.withLetters(group, group.name()))
+                .map(group -> facts.addTo(group, group.name()))
                 .toList());
     }
 }

@@ -2,7 +2,6 @@ package io.pharos.console.internal.api;
 
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
-import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.storage.GetInventory;
@@ -92,13 +91,6 @@ final class Inventory {
         return new Inventory(
                 answers,
                 found.failures().isEmpty() && answers.size() == found.value().size());
-    }
-
-    /** A group's JSON fields with {@code deadLetters}. */
-    Map<String, @Nullable Object> withLetters(Record group, String name) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>(ResultJson.components(group));
-        fields.put("deadLetters", lettersOf(name));
-        return fields;
     }
 
     /** A topic's JSON fields with {@code size}. */

@@ -15,10 +15,12 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.group.GetLosses;
 import io.pharos.protocol.internal.view.OwnView;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -28,6 +30,9 @@ final class Snapshots {
 
     /** For the reads that query every group. */
     private static final Duration SLOW_MAX_AGE = Duration.ofSeconds(5);
+
+    /** Warnings of losses come hours ahead, and cost a pass over all groups. */
+    private static final Duration RISKS_MAX_AGE = Duration.ofSeconds(30);
 
     private static final int MAX_GROUP_PAGES = 16;
 
@@ -39,6 +44,7 @@ final class Snapshots {
     final Snapshot<Partial<List<GroupAdmin.Summary>>> allGroups;
     final Snapshot<List<Finding>> findings;
     final Snapshot<Inventory> inventory;
+    final Snapshot<Map<String, List<GetLosses.Backlog>>> risks;
 
     /** The members that are down. */
     final Snapshot<List<Outcome>> deadGroups;
@@ -52,6 +58,7 @@ final class Snapshots {
         this.client = client;
         hasClusterRight = new Snapshot<>(client.clock(), MAX_AGE, () -> hasClusterRight(client));
         inventory = new Snapshot<>(client.clock(), MAX_AGE, () -> Inventory.read(client));
+        risks = new Snapshot<>(client.clock(), RISKS_MAX_AGE, () -> GroupFacts.readRisks(client));
         cluster = new Snapshot<>(client.clock(), MAX_AGE, () -> ClusterSnapshot.read(client));
         userTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, false));
         allTopics = new Snapshot<>(client.clock(), MAX_AGE, () -> new TopicAdmin(client).list(Scope.ALL, true));
@@ -92,7 +99,7 @@ client,                        Scope.ALL,
     }
 
     void invalidate() {
-        Stream.<Snapshot<?>>of(cluster, userTopics, allTopics, groupNames, userGroups, allGroups, findings, inventory, deadGroups)
+        Stream.<Snapshot<?>>of(cluster, userTopics, allTopics, groupNames, userGroups, allGroups, findings, inventory, risks, deadGroups)
                 .forEach(Snapshot::invalidate);
         groupPages.invalidateAll();
     }

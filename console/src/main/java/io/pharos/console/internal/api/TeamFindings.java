@@ -14,17 +14,6 @@ import java.util.stream.Collectors;
  * credential, and the user gets the findings about its own groups and topics.
  */
 record TeamFindings(Snapshots ofConsole, History history) {
-    private static final Set<Check> ABOUT_A_GROUP = Set.of(
-            Check.DUPLICATE_CLIENT_ID,
-            Check.MIXED_SUBSCRIPTIONS,
-            Check.STUCK_QUEUE,
-            Check.NO_PROGRESS,
-            Check.LEFT_TOPIC,
-            Check.LANE,
-            Check.PAUSED_GROUP,
-            Check.POP_MODE,
-            Check.UNORDERED_GROUP);
-
     /** These hide findings about groups, and their texts are not for a team. */
     private static final Set<Check> GAPS =
             Set.of(Check.NOT_CHECKED, Check.UNREACHABLE, Check.GROUP_DOWN, Check.NO_MASTER);
@@ -39,9 +28,9 @@ record TeamFindings(Snapshots ofConsole, History history) {
                 .collect(Collectors.toSet());
         List<Finding> all = ofConsole.findings.get();
         List<Finding> own = new ArrayList<>(all.stream()
-                .filter(finding -> ABOUT_A_GROUP.contains(finding.check())
-                        ? groups.contains(finding.subject())
-                        : finding.check() == Check.STOP_WRITE && topics.contains(finding.subject()))
+                .filter(finding -> finding.group() != null
+                        ? groups.contains(finding.group())
+                        : finding.topic() != null && topics.contains(finding.topic()))
                 .toList());
         if (all.stream().anyMatch(finding -> GAPS.contains(finding.check()))) {
             own.add(notChecked("a server is down, or could not be checked"));

@@ -7,17 +7,13 @@ import { badge, card } from "../ui/parts.js";
 import { emptyState, errorState, loading } from "../ui/states.js";
 
 const MAX_FINDINGS = 100;
-const OUTAGE_CHECKS = ["group_down", "no_master", "unreachable", "duplicate_broker", "store_replaced"];
-const GROUP_CHECKS = [
-    "duplicate_client_id",
-    "mixed_subscriptions",
-    "stuck_queue",
-    "no_progress",
-    "paused_group",
-    "left_topic",
-    "lane",
-    "pop_mode",
-    "unordered_group",
+const URGENT_CHECKS = [
+    "group_down",
+    "no_master",
+    "unreachable",
+    "duplicate_broker",
+    "store_replaced",
+    "unread_at_risk",
 ];
 
 /** @returns {Record<string, string>} */
@@ -50,17 +46,18 @@ const checkNames = () => ({
     pop_mode: t("Keys and broadcasts"),
     unordered_group: t("Not in order"),
     limit: t("Near a limit"),
+    unread_at_risk: t("Loss ahead"),
+    dead_letters: t("Dead letters"),
     not_checked: t("Not checked"),
 });
 
 /** @param {Api.Finding} finding */
-function findingItem({ check, subject, problem, remedy }) {
-    const name = GROUP_CHECKS.includes(check)
-        ? el("a.name", { href: path`/groups/${subject}` }, subject)
-        : el("span.name", subject);
+function findingItem({ check, subject, problem, remedy, group, topic }) {
+    const href = group ? path`/groups/${group}` : topic && path`/topics/${topic}`;
+    const name = href ? el("a.name", { href }, subject) : el("span.name", subject);
     return el(
         "li.finding",
-        { class: OUTAGE_CHECKS.includes(check) && "bad" },
+        { class: URGENT_CHECKS.includes(check) && "bad" },
         icon("warning"),
         el(
             "div.grow",
@@ -77,8 +74,8 @@ export function Findings({ checked }) {
     const { data, error } = useResource("/doctor", { intervalMillis: 10_000 });
     if (error || !data) return card(t("Health checks"), null, error ? errorState(error) : loading());
     const findings = [
-        ...data.findings.filter(({ check }) => OUTAGE_CHECKS.includes(check)),
-        ...data.findings.filter(({ check }) => !OUTAGE_CHECKS.includes(check)),
+        ...data.findings.filter(({ check }) => URGENT_CHECKS.includes(check)),
+        ...data.findings.filter(({ check }) => !URGENT_CHECKS.includes(check)),
     ];
     return card(
         t("Health checks"),

@@ -168,6 +168,24 @@ function summary(group, complete) {
     ]);
 }
 
+/** @param {Api.Risk} risk */
+function describeRisk({ topic, messages, forSpace, leftMillis }) {
+    const unread = number(messages);
+    if (forSpace) return t("{0}: the oldest of {1} will be deleted as the disk fills.", topic, unread);
+    if (leftMillis === 0) return t("{0}: the oldest of {1} can be deleted at any moment.", topic, unread);
+    return t("{0}: the oldest of {1} expires in {2}.", topic, unread, duration(leftMillis));
+}
+
+/** @param {Api.Group} group */
+const riskBanner = ({ atRisk }) =>
+    atRisk.length > 0 &&
+    banner(
+        "bad",
+        t("Unread messages will soon be deleted"),
+        ...atRisk.slice(0, 10).map(describeRisk),
+        el("a", { href: "/" }, t("The overview has the remedy.")),
+    );
+
 /** @param {Api.Group} group */
 const charts = ({ name, broadcasting }) =>
     h(History, {
@@ -237,6 +255,7 @@ export function Group({ name, tab }) {
         );
         const view = tab && Object.hasOwn(VIEWS, tab) ? VIEWS[tab] : null;
         return [
+            riskBanner(group),
             lettersBanner(group),
             findings.length > 0 && banner("warn", t("Needs attention"), ...findings.slice(0, 10)),
             summary(group, complete),

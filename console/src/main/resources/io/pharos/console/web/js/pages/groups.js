@@ -11,11 +11,12 @@ import { emptyState } from "../ui/states.js";
 import { CreateGroup } from "./group-dialogs.js";
 
 /**
- * @param {Pick<Api.GroupSummary, "members" | "findings" | "paused" | "deadLetters">} group
+ * @param {Pick<Api.GroupSummary, "members" | "findings" | "paused" | "deadLetters" | "atRisk">} group
  * @param {boolean} complete whether all servers responded
  */
-export function groupStatus({ members, findings, paused, deadLetters }, complete) {
-    if (paused) return badge("warn", t("Paused"));
+export function groupStatus({ members, findings, paused, deadLetters, atRisk }, complete) {
+    if (paused) return badge(atRisk.length > 0 ? "bad" : "warn", t("Paused"));
+    if (atRisk.length > 0) return badge("bad", t("Loss ahead"));
     if (deadLetters?.growing) return badge("bad", t("New dead letters"));
     if (findings > 0) return badge("warn", t("Needs attention"));
     if (members > 0) return badge("ok", t("Online"));
