@@ -77,7 +77,7 @@ declare namespace Api {
         durationMillis: number;
         complete: boolean;
         producedPerSecond: number | null;
-        consumedPerSecond: number | null;
+        deliveredPerSecond: number | null;
         retriesPerSecond: number;
         deadLettersPerSecond: number;
         lag: number | null;

@@ -8,6 +8,8 @@ type Column<T> = {
     cell: (row: T) => Children;
     /** A narrow screen hides the class `wide`. */
     class?: string;
+    /** A long text, which gets a row of its own after the cell's. */
+    note?: (row: T) => Children;
     /** The name by which the server sorts it. */
     sort?: string;
     /** What the browser sorts it by. */

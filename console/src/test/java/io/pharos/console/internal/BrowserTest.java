@@ -100,7 +100,7 @@ class BrowserTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         cluster = new ConsoleFixture(directory);
-        broker = cluster.startBroker("broker-a", Map.of());
+        broker = cluster.startBroker("broker-a", Map.of("clockJumpHoldSeconds", "0"));
         console = cluster.startConsole();
         url = console.url();
         page = browser.newPage(new Browser.NewPageOptions().setLocale("en-US"));

@@ -38,13 +38,13 @@ public record ActivityReport(
         Clock clock) {
     private static final class Sums {
         long produced;
-        long consumed;
+        long delivered;
         long deadLetters;
         long lag;
         long ageMillis;
 
         GetActivity.Row row(String name, Failures.Counter failures) {
-            return new GetActivity.Row(name, failures.incarnation(), produced, consumed, failures.count().sum(), deadLetters, lag, ageMillis);
+            return new GetActivity.Row(name, failures.incarnation(), produced, delivered, failures.count().sum(), deadLetters, lag, ageMillis);
         }
     }
 
@@ -99,7 +99,7 @@ public record ActivityReport(
                 .forEach(series -> tables.updateTopic(
                         series.topic(), sums -> sums.produced += series.sizes().messages()));
         statistics.eachGroup(
-                (topic, group, messages, bytes) -> tables.update(group, topic, sums -> sums.consumed += messages));
+                (topic, group, messages, bytes) -> tables.update(group, topic, sums -> sums.delivered += messages));
         statistics.eachDeadByTopic(
                 (topic, group, messages, bytes) -> tables.update(group, topic, sums -> sums.deadLetters += messages));
     }

@@ -25,7 +25,7 @@ final class Counters {
         ids = rows.keySet().stream().mapToInt(Integer::intValue).toArray();
         values = rows.values().stream()
                 .flatMapToLong(row -> LongStream.of(
-                        row.incarnation(), row.produced(), row.consumed(), row.failures(), row.deadLetters()))
+                        row.incarnation(), row.produced(), row.delivered(), row.failures(), row.deadLetters()))
                 .toArray();
     }
 
@@ -50,7 +50,7 @@ final class Counters {
         double seconds = Math.max(1, laterMillis - brokerMillis) / 1e3;
         long deadLetters = increase(index, 4, later.deadLetters());
         Measure.PRODUCED.addTo(row, increase(index, 1, later.produced()) / seconds);
-        Measure.CONSUMED.addTo(row, increase(index, 2, later.consumed()) / seconds);
+        Measure.DELIVERED.addTo(row, increase(index, 2, later.delivered()) / seconds);
         Measure.RETRIES.addTo(row, Math.max(0, increase(index, 3, later.failures()) - deadLetters) / seconds);
         Measure.DEAD_LETTERS.addTo(row, deadLetters / seconds);
     }

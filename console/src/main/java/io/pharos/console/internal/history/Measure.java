@@ -3,7 +3,7 @@ package io.pharos.console.internal.history;
 /** The columns of a {@link Frame}. */
 enum Measure {
     PRODUCED,
-    CONSUMED,
+    DELIVERED,
     RETRIES,
     DEAD_LETTERS,
     LAG,

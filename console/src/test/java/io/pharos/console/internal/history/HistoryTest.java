@@ -23,8 +23,8 @@ class HistoryTest {
     private final ManualClock clock = new ManualClock();
     private History history = new History(clock, History.MAX_BYTES);
 
-    private static Row row(String name, long consumed, long lag) {
-        return new Row(name, 1, 0, consumed, 0, 0, lag, 0);
+    private static Row row(String name, long delivered, long lag) {
+        return new Row(name, 1, 0, delivered, 0, 0, lag, 0);
     }
 
     /** A broker's response at the time of the next sample. */
@@ -75,7 +75,7 @@ class HistoryTest {
                         history.ofTopic("orders", PERIOD),
                         history.ofCluster(PERIOD)))
                 .map(found -> found.value().get(0))
-                .extracting(Point::producedPerSecond, Point::consumedPerSecond, Point::lag)
+                .extracting(Point::producedPerSecond, Point::deliveredPerSecond, Point::lag)
                 .containsExactly(tuple(50f, 1f, 1L), tuple(50f, 21f, 41L), tuple(50f, 21f, 41L));
     }
 
@@ -86,7 +86,7 @@ class HistoryTest {
         sample(Map.of("a", answer(2, List.of(row("g", 9_010, 3)))));
 
         assertThat(of("g"))
-                .extracting(Point::complete, Point::consumedPerSecond, Point::lag)
+                .extracting(Point::complete, Point::deliveredPerSecond, Point::lag)
                 .containsExactly(tuple(false, 0f, 3L), tuple(true, 1f, 3L));
     }
 
@@ -110,7 +110,7 @@ class HistoryTest {
         sample(Map.of("a", groups(row("g", 40, 1))));
 
         assertThat(of("g"))
-                .extracting(point -> clock.wallMillis() - point.timeMillis(), Point::durationMillis, Point::consumedPerSecond)
+                .extracting(point -> clock.wallMillis() - point.timeMillis(), Point::durationMillis, Point::deliveredPerSecond)
                 .containsExactly(tuple(20_000L, 10_000L, 0f), tuple(0L, 10_000L, 2f));
     }
 
@@ -144,7 +144,7 @@ class HistoryTest {
         }
 
         assertThat(of("g").get(1))
-                .extracting(Point::durationMillis, Point::consumedPerSecond, Point::lag)
+                .extracting(Point::durationMillis, Point::deliveredPerSecond, Point::lag)
                 .containsExactly(180_000L, 10f, 77L);
         assertThat(of("g").stream().mapToLong(Point::durationMillis).sum()).isEqualTo(3_600_000);
         assertThat(history.ofCluster(Duration.ofMinutes(15)).value()).hasSize(90);

@@ -44,7 +44,7 @@ public record GetActivity() implements HeaderRequest {
             String name,
             long incarnation,
             long produced,
-            long consumed,
+            long delivered,
             long failures,
             long deadLetters,
             long lag,

@@ -33,7 +33,7 @@ const events = () => ({
  * @returns {Column<Api.TraceStep>[]}
  */
 const columns = (topic) => [
-    { title: t("Time"), class: "nowrap time", cell: ({ time }) => (time ? dateTime(time) : t("now")) },
+    { title: t("Time"), class: "stored time", cell: ({ time }) => (time ? dateTime(time) : t("now")) },
     { title: t("Event"), class: "nowrap", cell: ({ event }) => badge(...(events()[event] ?? ["plain", t("unknown")])) },
     { title: t("Consumer group"), cell: ({ group }) => (group ? groupLink(group) : none()) },
     { title: t("Broker"), class: "nowrap wide", cell: ({ broker }) => broker || none() },

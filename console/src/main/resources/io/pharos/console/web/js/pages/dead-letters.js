@@ -38,11 +38,12 @@ function letterColumns() {
         { ...keys, class: "wide" },
         {
             title: t("Cause"),
-            class: "cause",
-            cell: ({ properties }) =>
-                properties[CAUSE] ? el("span", properties[CAUSE]) : el("span.unknown", t("not recorded")),
+            class: "fill cause",
+            cell: (letter) => [
+                letter.properties[CAUSE] ? el("p", letter.properties[CAUSE]) : el("p.unknown", t("not recorded")),
+                body.cell(letter),
+            ],
         },
-        body,
     ];
 }
 
@@ -141,7 +142,7 @@ export function DeadLetters({ group, letters }) {
     return el(
         "div.stack",
         el(
-            "form.inline-form",
+            "form.inline-form.compact",
             { onSubmit },
             field({ name: "topic", label: t("Topic") }),
             field({ name: "tag", label: t("Tag") }),

@@ -1,5 +1,5 @@
 import { el } from "../dom.js";
-import { duration, known, number } from "../format.js";
+import { duration, number } from "../format.js";
 import { t } from "../i18n.js";
 import { messageLink } from "../messages/links.js";
 import { card } from "../ui/parts.js";
@@ -24,9 +24,8 @@ export const blockedKeys = (group) =>
         t("Keys that wait longest"),
         null,
         pagedTable(group.blockedKeys, [
-            { title: t("Key"), value: (row) => row.key, cell: (row) => mono(row.key) },
-            { title: t("Topic"), class: "wide", cell: (row) => row.topic },
-            { title: t("Broker"), class: "nowrap wide", cell: (row) => row.broker },
+            { title: t("Key"), class: "key", value: (row) => row.key, cell: (row) => mono(row.key) },
+            { title: t("Topic"), class: "nowrap wide", cell: (row) => [row.topic, el("p.muted", row.broker)] },
             {
                 title: t("Waiting messages"),
                 class: "number wide",
@@ -34,14 +33,19 @@ export const blockedKeys = (group) =>
                 cell: (row) => number(row.waiting),
             },
             { title: t("Age"), class: "number", value: (row) => row.ageMillis, cell: (row) => duration(row.ageMillis) },
-            { title: t("Blocked by"), cell: (row) => messageLink(row.topic, row.messageId) },
+            {
+                title: t("Blocked by"),
+                cell: (row) => [
+                    messageLink(row.topic, row.messageId),
+                    el("p.muted.wide", t("Held by"), " ", row.holder ?? t("unknown")),
+                ],
+            },
             {
                 title: t("Delivery attempts"),
                 class: "number wide",
                 value: (row) => row.attempts,
                 cell: (row) => row.attempts,
             },
-            { title: t("Held by"), class: "wide", cell: (row) => known(row.holder, mono) },
             { title: "", class: "nowrap", cell: (row) => actions(group.name, row) },
         ]),
     );

@@ -5,7 +5,7 @@ import { count, duration, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { path } from "../router.js";
 import { action, deleteAction, formDialog } from "../ui/dialog.js";
-import { ageChart, consumed, failureChart, History, lagChart, rateChart } from "../ui/history.js";
+import { ageChart, delivered, failureChart, History, lagChart, rateChart } from "../ui/history.js";
 import { badge, card, meter, page, stats, tabs } from "../ui/parts.js";
 import { banner, emptyState, loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
@@ -25,7 +25,7 @@ const topicLink = (topic) => el("a.name", { href: path`/topics/${topic}` }, topi
  * @param {Api.Group} group
  */
 function queueStatus({ stuck, lag }, { members, paused }) {
-    if (stuck) return [badge("bad", t("Stuck")), el("p.muted", stuck)];
+    if (stuck) return badge("bad", t("Stuck"));
     if (lag === 0) return badge("ok", t("Caught up"));
     if (paused) return badge("warn", t("Paused"));
     return members.length > 0 ? badge("info", t("Behind")) : badge("warn", t("No consumer online"));
@@ -101,7 +101,7 @@ function queues(group) {
                 value: (queue) => queue.ageMillis ?? -1,
                 cell: (queue) => (queue.lag > 0 ? known(queue.ageMillis, duration) : none()),
             },
-            { title: t("Status"), class: "status", cell: (queue) => queueStatus(queue, group) },
+            { title: t("Status"), cell: (queue) => queueStatus(queue, group), note: ({ stuck }) => stuck },
             { title: "", class: "nowrap", cell: (queue) => queueActions(group.name, queue) },
         ]),
     );
@@ -190,7 +190,7 @@ const riskBanner = ({ atRisk }) =>
 const charts = ({ name, broadcasting }) =>
     h(History, {
         path: path`/groups/${name}/history`,
-        specs: [rateChart(consumed()), ...(broadcasting ? [] : [lagChart(), ageChart()]), failureChart()],
+        specs: [rateChart(delivered()), ...(broadcasting ? [] : [lagChart(), ageChart()]), failureChart()],
     });
 
 /** @type {Record<string, (group: Api.Group) => Children>} */

@@ -3,7 +3,7 @@ import { useResource } from "../api.js";
 import { el } from "../dom.js";
 import { count } from "../format.js";
 import { t } from "../i18n.js";
-import { charts, consumed, lagChart, produced, rangePicker, rateChart, useHistory } from "../ui/history.js";
+import { charts, delivered, lagChart, produced, rangePicker, rateChart, useHistory } from "../ui/history.js";
 import { excerpt } from "../ui/listing.js";
 import { badge, card, page, stats } from "../ui/parts.js";
 import { Findings } from "./findings.js";
@@ -24,7 +24,7 @@ const toPoint = ({ timeMillis, inPerSecond, outPerSecond, lag }) => ({
     durationMillis: MAX_SAMPLE_MILLIS,
     complete: true,
     producedPerSecond: inPerSecond,
-    consumedPerSecond: outPerSecond,
+    deliveredPerSecond: outPerSecond,
     retriesPerSecond: 0,
     deadLettersPerSecond: 0,
     lag,
@@ -68,8 +68,7 @@ export function Overview() {
                 [t("Consumed"), count(latest?.outPerSecond), t("msg/s")],
                 [t("Consumer lag"), count(latest?.lag), typeof latest?.lag === "number" && t("messages")],
             ]),
-            charts(points, [rateChart(produced(), consumed()), lagChart()]),
-            h(SlowestGroups, null),
+            charts(points, [rateChart(produced(), delivered(t("Consumed"))), lagChart()]),
             el(
                 "div.columns.wide-first",
                 card(t("Cluster"), null, topology(cluster)),
@@ -77,6 +76,7 @@ export function Overview() {
                     checked: t("Checked addresses, name servers, stop-writes, disks, client IDs and subscriptions."),
                 }),
             ),
+            h(SlowestGroups, null),
         ];
     };
     const clusters = new Set(resource.data?.cluster.brokers.map(({ cluster }) => cluster));

@@ -2,7 +2,7 @@ import { h } from "preact";
 import { useResource } from "../api.js";
 import { count } from "../format.js";
 import { t } from "../i18n.js";
-import { charts, consumed, lagChart, produced, rangePicker, rateChart, useHistory } from "../ui/history.js";
+import { charts, delivered, lagChart, produced, rangePicker, rateChart, useHistory } from "../ui/history.js";
 import { excerpt } from "../ui/listing.js";
 import { page, stats } from "../ui/parts.js";
 import { emptyState, incomplete, loaded } from "../ui/states.js";
@@ -31,7 +31,7 @@ export function TeamOverview() {
             [t("Topics"), count(topics.data?.total)],
             [t("Consumer groups"), count(groups.data?.total)],
             [t("Produced"), count(latest?.producedPerSecond), t("msg/s")],
-            [t("Consumed"), count(latest?.consumedPerSecond), t("msg/s")],
+            [t("Delivered"), count(latest?.deliveredPerSecond), t("msg/s")],
             [t("Consumer lag"), count(latest?.lag), latest && t("messages")],
         ]),
         h(Findings, { checked: t("Checked your consumer groups and topics.") }),
@@ -48,7 +48,7 @@ export function TeamOverview() {
             ),
         ),
         incomplete(history?.failures),
-        charts(history?.points ?? [], [rateChart(produced(), consumed()), lagChart()]),
+        charts(history?.points ?? [], [rateChart(produced(), delivered()), lagChart()]),
         loaded(topics, (data) =>
             excerpt(
                 {

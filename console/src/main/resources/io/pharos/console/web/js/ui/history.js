@@ -17,7 +17,8 @@ const DEFAULT_MINUTES = "60";
 const line = (label, color, value) => ({ label, color, value });
 
 export const produced = () => line(t("Produced"), "#4f7cff", (point) => point.producedPerSecond);
-export const consumed = () => line(t("Consumed"), "#14b8a6", (point) => point.consumedPerSecond);
+/** A consumer that fetches ahead receives more than it finishes, so this can look healthy while the lag grows. */
+export const delivered = (label = t("Delivered")) => line(label, "#14b8a6", (point) => point.deliveredPerSecond);
 
 /** @type {(...series: import("./chart.js").Series[]) => ChartSpec} */
 export const rateChart = (...series) => ({ title: t("Throughput"), unit: t("msg/s"), series });

@@ -58,6 +58,17 @@ export const cells = (columns, row) => columns.map((column) => el("td", { class:
 
 /**
  * @template T
+ * @param {Column<T>[]} columns
+ * @param {T} row
+ */
+const notes = (columns, row) =>
+    columns
+        .map(({ note }) => note?.(row))
+        .filter(Boolean)
+        .map((text) => el("tr.note", el("td", { colSpan: columns.length }, el("p", text))));
+
+/**
+ * @template T
  * @param {T[]} rows
  * @param {Column<T>[]} columns
  * @param {Order<T>} [order] the one in which the rows are
@@ -70,7 +81,7 @@ export const table = (rows, columns, order) =>
             tableHead(columns, order),
             el(
                 "tbody",
-                rows.map((row) => el("tr", cells(columns, row))),
+                rows.map((row) => [el("tr", cells(columns, row)), notes(columns, row)]),
             ),
         ),
     );
