@@ -333,8 +333,13 @@ class BrowserTest {
         cluster.openShop();
         ApiClient api = new ApiClient(console);
         await().atMost(ConsoleFixture.TIMEOUT)
-                .until(() -> api.get("/groups/shipping").at("/group/deadLetters/growing").asBoolean()
-                        && api.get("/groups/shipping").at("/group/blockedKeys/0/waiting").asLong() > 0);
+                .until(() -> api.get("/groups/shipping")
+                                .at("/group/deadLetters/growing")
+                                .asBoolean()
+                        && api.get("/groups/shipping")
+                                        .at("/group/blockedKeys/0/waiting")
+                                        .asLong()
+                                > 0);
         String blocker = new MessageFinder(cluster.admin)
                 .byKey(DemoShop.ORDERS, DemoShop.LATE_ORDER, MessageFinder.TimeRange.of(null, null), 3)
                 .value()
@@ -352,7 +357,9 @@ class BrowserTest {
 
         open("/");
         page.locator("table").getByText(DemoShop.SHIPPING).click();
-        page.locator("tr:has-text('" + DemoShop.LATE_ORDER + "')").getByText(blocker).click();
+        page.locator("tr:has-text('" + DemoShop.LATE_ORDER + "')")
+                .getByText(blocker)
+                .click();
         assertThat(page.locator("pre")).containsText("paid");
         assertThat(page.locator(".timeline")).containsText(DemoShop.SHIPPING);
 
@@ -382,7 +389,8 @@ class BrowserTest {
         cluster.createTopic("orders", 1);
         broker.putGroup(GroupConfig.of("billing").withAttributes(Map.of(PopMode.MAX_INFLIGHT, "1")));
         for (String id : List.of("FIRST", "SECOND")) {
-            String properties = MessageProperties.format(Map.of(PopMode.ORDERING_KEY, "order-7", MessageProperties.UNIQUE_KEY, id));
+            String properties =
+                    MessageProperties.format(Map.of(PopMode.ORDERING_KEY, "order-7", MessageProperties.UNIQUE_KEY, id));
             ConsoleFixture.send(broker, "orders", 0, ("body " + id).getBytes(UTF_8), properties);
         }
         broker.call(new PopMessage("billing", "orders", -1, 32, 600_000, 0, 0, true, null, null, false, null));
@@ -695,7 +703,11 @@ class BrowserTest {
     void teamHasItsOwnOverviewAndMenu(@TempDir Path directory) throws Exception {
         cluster.close();
         cluster = new ConsoleFixture(directory);
-        cluster.startSecuredBroker("secured", Map.of("innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}"));
+        cluster.startSecuredBroker(
+                "secured",
+                Map.of(
+                        "innerClientAuthenticationCredentials",
+                        "{\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}"));
         console = cluster.startSharedConsole(null, "127.0.0.2");
         url = console.url();
         ApiClient root = new ApiClient(console);
@@ -716,11 +728,13 @@ class BrowserTest {
         page.keyboard().press("Enter");
         assertThat(page.locator(".findings")).containsText("shop-billing");
         assertThat(page.locator("td > a.name")).hasText(new String[] {"shop-billing", "shop-orders"});
-        assertThat(page.locator(".sidebar nav a")).hasText(new String[] {"Overview", "Topics", "Consumer groups", "Messages"});
+        assertThat(page.locator(".sidebar nav a"))
+                .hasText(new String[] {"Overview", "Topics", "Consumer groups", "Messages"});
         assertThat(page.locator("main")).not().containsText("bank");
         assertThat(page.locator(".banner, a[href*='/brokers']")).hasCount(0);
         open("/users");
-        assertThat(page.getByText("This page needs the right Get on the cluster.")).isVisible();
+        assertThat(page.getByText("This page needs the right Get on the cluster."))
+                .isVisible();
         Assertions.assertThat(root.get("/denials?q=shop").path("denials")).isEmpty();
     }
 

@@ -88,7 +88,8 @@ class OutageTest {
     void chartsSumTheBrokersAndForgetARecreatedTopic() throws Exception {
         console.sample();
         ConsoleFixture.makeDeadLetter(first, "billing", ConsoleFixture.send(first, "orders", "poison"));
-        second.call(new SendBack(ConsoleFixture.send(second, "orders", "again").physicalOffset(), "billing", 18, null, null, false, 16));
+        second.call(new SendBack(
+                ConsoleFixture.send(second, "orders", "again").physicalOffset(), "billing", 18, null, null, false, 16));
         console.sample();
 
         for (String path : List.of("/history", "/groups/billing/history", "/topics/orders/history")) {
@@ -118,17 +119,20 @@ class OutageTest {
         }
         JsonNode letters = api.get("/groups/billing/dead-letters").get("messages");
 
-        assertThat(api.get("/topics?sort=bytes").at("/topics/0/size/messages").asLong()).isEqualTo(5);
+        assertThat(api.get("/topics?sort=bytes").at("/topics/0/size/messages").asLong())
+                .isEqualTo(5);
         assertThat(api.get("/topics/orders").at("/size/bytes").asLong()).isGreaterThan(500);
         assertThat(api.get("/topics?reverse=true").findValuesAsText("name")).containsExactly("orders", "empty");
         assertThat(api.get("/groups?sort=letters").findValuesAsText("pending")).containsExactly("3", "0");
         assertThat(api.get("/groups?state=attention").findValuesAsText("name")).containsExactly("billing");
-        assertThat(api.get("/groups/billing").at("/group/deadLetters/oldest"))
-                .isEqualTo(letters.at("/0/storeTime"));
+        assertThat(api.get("/groups/billing").at("/group/deadLetters/oldest")).isEqualTo(letters.at("/0/storeTime"));
 
-        api.expect(200, "POST", "/groups/billing/dead-letters/drop", "{'ids':['%s']}".formatted(letters.at("/2/offsetId").asText()));
-        assertThat(api.get("/groups/billing").at("/group/deadLetters/newest"))
-                .isEqualTo(letters.at("/1/storeTime"));
+        api.expect(
+                200,
+                "POST",
+                "/groups/billing/dead-letters/drop",
+                "{'ids':['%s']}".formatted(letters.at("/2/offsetId").asText()));
+        assertThat(api.get("/groups/billing").at("/group/deadLetters/newest")).isEqualTo(letters.at("/1/storeTime"));
         api.expect(200, "POST", "/groups/billing/dead-letters/resend", "");
         assertThat(api.get("/groups").findValuesAsText("pending")).containsExactly("0", "0");
         assertThat(api.get("/groups").findValuesAsText("growing")).containsOnly("false");

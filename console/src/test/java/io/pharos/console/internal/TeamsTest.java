@@ -182,19 +182,26 @@ class TeamsTest {
         console.sample();
         ApiClient shop = login("shop");
 
-        assertThat(List.of(latestLag(root, ""), latestLag(root, "/topics/shop-orders"))).containsExactly(3L, 2L);
-        assertThat(List.of(latestLag(shop, ""), latestLag(shop, "/groups/shop-billing"), latestLag(shop, "/topics/shop-orders")))
+        assertThat(List.of(latestLag(root, ""), latestLag(root, "/topics/shop-orders")))
+                .containsExactly(3L, 2L);
+        assertThat(List.of(
+                        latestLag(shop, ""),
+                        latestLag(shop, "/groups/shop-billing"),
+                        latestLag(shop, "/topics/shop-orders")))
                 .containsExactly(1L, 1L, 0L);
         assertThat(shop.get("/groups").findValuesAsText("pending")).containsExactly("1");
         assertThat(shop.get("/doctor").toString()).contains("shop-billing").doesNotContain("bank");
         assertThat(root.get("/doctor").toString()).contains("bank-billing");
         assertThat(shop.get("/access").get("cluster").asBoolean()).isFalse();
-        assertThat(root.get("/denials").path("denials").findValuesAsText("user")).doesNotContain("shop", "servers");
+        assertThat(root.get("/denials").path("denials").findValuesAsText("user"))
+                .doesNotContain("shop", "servers");
         AdminClient view = cluster.admin.viewOf(new Credential("shop", "shop-secret"));
-        assertThat(view.read(broker.ref().address(), new GetInventory(), GetInventory.Answer::decode).toString())
+        assertThat(view.read(broker.ref().address(), new GetInventory(), GetInventory.Answer::decode)
+                        .toString())
                 .contains("shop-orders", "shop-billing")
                 .doesNotContain("bank");
-        assertThatThrownBy(() -> view.call(broker.ref().address(), new GetActivity())).hasMessageContaining("no permission");
+        assertThatThrownBy(() -> view.call(broker.ref().address(), new GetActivity()))
+                .hasMessageContaining("no permission");
         shop.expect(403, "GET", "/groups/bank-billing/history", "");
         shop.expect(403, "GET", "/topics/bank-orders/history", "");
 
@@ -215,7 +222,8 @@ class TeamsTest {
         }
 
         assertThat(root.get("/denials?q=shop").findValuesAsText("count")).containsExactly("1");
-        assertThat(new ApiClient(limited).get("/history").get("failures").toString()).contains("no permission");
+        assertThat(new ApiClient(limited).get("/history").get("failures").toString())
+                .contains("no permission");
     }
 
     @Test

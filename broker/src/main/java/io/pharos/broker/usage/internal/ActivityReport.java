@@ -44,7 +44,15 @@ public record ActivityReport(
         long ageMillis;
 
         GetActivity.Row row(String name, Failures.Counter failures) {
-            return new GetActivity.Row(name, failures.incarnation(), produced, delivered, failures.count().sum(), deadLetters, lag, ageMillis);
+            return new GetActivity.Row(
+                    name,
+                    failures.incarnation(),
+                    produced,
+                    delivered,
+                    failures.count().sum(),
+                    deadLetters,
+                    lag,
+                    ageMillis);
         }
     }
 

@@ -90,8 +90,7 @@ record GroupList(Snapshots snapshots, Supplier<GroupFacts> latestFacts) {
     }
 
     private static Partial<?> rows(Partial<List<Summary>> page, GroupFacts facts) {
-        return page.map(groups -> groups.stream()
-                .map(group -> facts.addTo(group, group.name()))
-                .toList());
+        return page.map(groups ->
+                groups.stream().map(group -> facts.addTo(group, group.name())).toList());
     }
 }

@@ -171,7 +171,8 @@ final class MessageApi {
         }
     }
 
-    static Map<String, Object> report(Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
+    static Map<String, Object> report(
+            Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
         return Routes.report(
                 "messages",
                 found.map(messages ->

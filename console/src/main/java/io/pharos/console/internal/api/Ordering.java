@@ -37,8 +37,8 @@ final class Ordering<T> {
     }
 
     List<T> apply(Input input, List<T> items) {
-        Comparator<T> order = orders.get(
-                requireNonNullElse(input.text("sort"), orders.keySet().iterator().next()));
+        Comparator<T> order = orders.get(requireNonNullElse(
+                input.text("sort"), orders.keySet().iterator().next()));
         if (order == null) {
             throw ApiException.invalid("sort", "sort must be one of " + orders.keySet());
         }

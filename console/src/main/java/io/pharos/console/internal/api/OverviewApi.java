@@ -73,7 +73,9 @@ final class OverviewApi {
     void register(Routes routes) {
         routes.read("/api/cluster", input -> describe(snapshots.cluster.get()));
         routes.read("/api/access", input -> Map.of("cluster", snapshots.seesCluster()));
-        routes.read("/api/doctor", input -> Map.of("findings", snapshots.seesCluster() ? snapshots.findings.get() : teams.of(snapshots)));
+        routes.read(
+                "/api/doctor",
+                input -> Map.of("findings", snapshots.seesCluster() ? snapshots.findings.get() : teams.of(snapshots)));
         routes.read("/api/samples", input -> Map.of("samples", samples.get()));
     }
 

@@ -88,18 +88,24 @@ final class Snapshots {
     private static boolean hasClusterRight(AdminClient client) {
         Request query = new OwnView(new GetBrokerRuntimeInfo(), OwnView.Purpose.CHANGE);
         Collection<Boolean> isWhole = Survey.of(
-client,                        Scope.ALL,
-                        broker -> broker.call(query)
-                                        .ext()
-                                        .get(OwnView.FIELD)
-                                == null)
+                        client, Scope.ALL, broker -> broker.call(query).ext().get(OwnView.FIELD) == null)
                 .value()
                 .values();
         return !isWhole.isEmpty() && !isWhole.contains(false);
     }
 
     void invalidate() {
-        Stream.<Snapshot<?>>of(cluster, userTopics, allTopics, groupNames, userGroups, allGroups, findings, inventory, risks, deadGroups)
+        Stream.<Snapshot<?>>of(
+                        cluster,
+                        userTopics,
+                        allTopics,
+                        groupNames,
+                        userGroups,
+                        allGroups,
+                        findings,
+                        inventory,
+                        risks,
+                        deadGroups)
                 .forEach(Snapshot::invalidate);
         groupPages.invalidateAll();
     }

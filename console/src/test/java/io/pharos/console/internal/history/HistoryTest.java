@@ -97,7 +97,9 @@ class HistoryTest {
         }
         sample(Map.of("a", groups(row("both", 0, 1))), "b");
 
-        assertThat(of("both")).extracting(Point::complete, Point::lag).containsExactly(tuple(true, 3L), tuple(false, 1L));
+        assertThat(of("both"))
+                .extracting(Point::complete, Point::lag)
+                .containsExactly(tuple(true, 3L), tuple(false, 1L));
         assertThat(of("onlyB")).extracting(Point::lag).containsExactly(4L, 0L);
         assertThat(history.ofCluster(PERIOD).failures()).map(Outcome::target).containsExactly("b");
     }
@@ -110,7 +112,10 @@ class HistoryTest {
         sample(Map.of("a", groups(row("g", 40, 1))));
 
         assertThat(of("g"))
-                .extracting(point -> clock.wallMillis() - point.timeMillis(), Point::durationMillis, Point::deliveredPerSecond)
+                .extracting(
+                        point -> clock.wallMillis() - point.timeMillis(),
+                        Point::durationMillis,
+                        Point::deliveredPerSecond)
                 .containsExactly(tuple(20_000L, 10_000L, 0f), tuple(0L, 10_000L, 2f));
     }
 
@@ -161,7 +166,9 @@ class HistoryTest {
 
         assertThat(highest * 100).isLessThan(History.MAX_BYTES);
         assertThat(of("g0").stream().mapToLong(Point::durationMillis).sum())
-                .isBetween(History.RETENTION.toMillis(), History.RETENTION.plusMinutes(3).toMillis());
+                .isBetween(
+                        History.RETENTION.toMillis(),
+                        History.RETENTION.plusMinutes(3).toMillis());
     }
 
     @Test

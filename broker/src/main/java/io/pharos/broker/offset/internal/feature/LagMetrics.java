@@ -25,13 +25,7 @@ import java.util.function.ToLongFunction;
  * Consumer lag by group and topic. One pass over the groups feeds all gauges. Where a gauge must omit series, it keeps those with the
  * oldest lag. After a start with very many queues, groups appear over several scrapes.
  */
-record LagMetrics(
-        BrokerMetrics metrics,
-        Topics topics,
-        Groups groups,
-        GroupLag lag,
-        LagAges lagAges,
-        Clock clock)
+record LagMetrics(BrokerMetrics metrics, Topics topics, Groups groups, GroupLag lag, LagAges lagAges, Clock clock)
         implements MultiCollector {
     private static final List<String> LABELS = BrokerMetrics.labels("topic", "consumer_group", "is_retry", "is_system");
 

@@ -85,7 +85,8 @@ public final class ActivityFeature implements Feature {
     /** Both tiers can have a message, so the local size is extrapolated to those that only tiered storage has. */
     private static GetInventory.Size sizeOf(StorageStatus.Topic topic) {
         long local = topic.messages() - topic.tierOnlyMessages();
-        long bytes = local > 0 ? Math.round(topic.localBytes() * (topic.messages() / (double) local)) : topic.tierBytes();
+        long bytes =
+                local > 0 ? Math.round(topic.localBytes() * (topic.messages() / (double) local)) : topic.tierBytes();
         return new GetInventory.Size(topic.name(), topic.messages(), bytes);
     }
 }
