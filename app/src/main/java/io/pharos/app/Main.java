@@ -28,6 +28,7 @@ import io.pharos.app.internal.message.TransactionCommand;
 import io.pharos.app.internal.messaging.ConsumeCommand;
 import io.pharos.app.internal.messaging.PerfCommand;
 import io.pharos.app.internal.messaging.ProduceCommand;
+import io.pharos.app.internal.migration.GoBackCommand;
 import io.pharos.app.internal.migration.MigrateCommand;
 import io.pharos.app.internal.mirror.MirrorCommand;
 import io.pharos.app.internal.quota.QuotaCommand;
@@ -174,6 +175,7 @@ public final class Main {
         commands.put("drain", DrainCommand::new);
         commands.put("undrain", UndrainCommand::new);
         commands.put("migrate", MigrateCommand::new);
+        commands.put("go-back", GoBackCommand::new);
         commands.put("config", ConfigCommand::new);
         commands.put("fence", FenceCommand::new);
         commands.put("kv", KvCommand::new);

@@ -19,6 +19,7 @@ import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.replication.Build;
@@ -43,6 +44,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,6 +75,7 @@ final class Assembly implements Contributions {
     private final List<ArrivalListener> arrivalListeners = new ArrayList<>();
     private final List<Consumer<Connection>> closeListeners = new ArrayList<>();
     private final List<BackgroundJob> jobs = new CopyOnWriteArrayList<>();
+    private final Map<String, WayBack> waysBack = new LinkedHashMap<>();
     private final List<Task> recoveries = new ArrayList<>();
     private final List<Runnable> starts = new ArrayList<>();
     private final Map<StopStage, Deque<Consumer<StopReport>>> stops = new EnumMap<>(StopStage.class);
@@ -240,6 +243,18 @@ final class Assembly implements Contributions {
     @Override
     public void state(StateComponent component) {
         storage.state().register(component);
+        WayBack declared = component.wayBack();
+        waysBack.putIfAbsent(declared.subject(), declared);
+    }
+
+    @Override
+    public void wayBack(WayBack declaration) {
+        waysBack.put(declaration.subject(), declaration);
+    }
+
+    /** In the order of the features. */
+    List<WayBack> waysBack() {
+        return List.copyOf(waysBack.values());
     }
 
     @Override

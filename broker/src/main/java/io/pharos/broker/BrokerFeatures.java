@@ -78,6 +78,7 @@ import io.pharos.broker.trace.internal.feature.TraceFeature;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.broker.usage.internal.feature.ActivityFeature;
 import io.pharos.broker.usage.internal.feature.UsageFeature;
+import io.pharos.broker.wayback.internal.feature.WayBackFeature;
 import io.pharos.protocol.internal.migration.MigrationStatus.Pops;
 import io.pharos.remoting.RemotingServer;
 import io.pharos.server.AccessSetup;
@@ -306,7 +307,12 @@ final class BrokerFeatures {
                 retrying,
                 context.clock(),
                 context.logLimiter());
-        features.add(new RetriesFeature(sources, storage, consumers.queues));
+        features.add(new RetriesFeature(
+                sources,
+                storage,
+                consumers.queues,
+                state.groups,
+                features.feature(TimersFeature.class).timers()));
         var repairs = features.add(new RepairFeature(
                 consumers.ordered,
                 consumers.pull.filters(),
@@ -376,6 +382,7 @@ final class BrokerFeatures {
                 frontEnds.cluster(),
                 access);
         features.add(new CatalogFeature(shared, threads.catalog()));
+        features.add(new WayBackFeature(storage, features::waysBack));
     }
 
     /** After the administration, in whose requests lanes take part. */

@@ -10,6 +10,7 @@ import io.pharos.broker.offset.QueueBounds;
 import io.pharos.broker.role.internal.Role;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.broker.topic.TopicSettings;
 import io.pharos.broker.topic.Topics;
@@ -145,6 +146,11 @@ public final class MasterLog implements AutoCloseable {
     /** Aborts a round of snapshots before any file is written. */
     private static final class CrashPoint implements StateComponent {
         private volatile boolean armed;
+
+        @Override
+        public WayBack wayBack() {
+            return WayBack.ends(name(), "It is lost.");
+        }
 
         @Override
         public String name() {

@@ -15,6 +15,7 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.internal.TopicAttribute;
 import io.pharos.broker.topic.internal.parking.Parking;
@@ -112,6 +113,11 @@ final class NoteFeature implements Feature, StateComponent, SendStage {
     @Override
     public String name() {
         return "note";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.ends("The note", "No message gets it.");
     }
 
     @Override

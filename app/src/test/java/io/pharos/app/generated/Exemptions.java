@@ -18,7 +18,7 @@ final class Exemptions {
                     """),
             entry(
                     "They need a server of Apache RocketMQ, which only the module interop runs.",
-                    "GET_MIGRATION_STATUS TAKE_OVER_GROUP GET_ALL_DELAY_OFFSET"),
+                    "GET_MIGRATION_STATUS TAKE_OVER_GROUP GET_WAY_BACK PREPARE_WAY_BACK GET_ALL_DELAY_OFFSET"),
             entry("They report rates, settings or internals, of which the model knows nothing.", """
                     GET_BROKER_CONFIG GET_NAMESRV_CONFIG GET_BROKER_RUNTIME_INFO VIEW_BROKER_STATS_DATA
                     GET_BROKER_HA_STATUS GET_BROKER_EPOCH_CACHE GET_SYSTEM_TOPIC_LIST_FROM_BROKER

@@ -5,6 +5,7 @@ import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.broker.DelayOffsets;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
@@ -68,6 +69,11 @@ final class DelayState implements StateComponent, DelayLog {
     @Override
     public String name() {
         return "delays";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.shared("Delayed messages, and retries of pull consumers", "They are delivered.");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.TableChange;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.GroupConfig;
@@ -153,6 +154,12 @@ final class GroupState implements StateComponent {
     @Override
     public String name() {
         return "groups";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.shared(
+                "Consumer groups", "They stay, without the records of Spring declarations (`pharosDeclared`).");
     }
 
     @Override

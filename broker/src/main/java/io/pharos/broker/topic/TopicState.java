@@ -4,6 +4,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.TableChange;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.table.TableFile;
 import io.pharos.broker.table.internal.TableQuota;
 import io.pharos.protocol.broker.TopicTable;
@@ -195,6 +196,13 @@ final class TopicState implements StateComponent {
     @Override
     public String name() {
         return "topics";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.shared(
+                "Topics",
+                "They stay, without the records of Spring declarations (`pharosDeclared`). The command gives each topic without a type the type MIXED, or the proxy would refuse FIFO, timed and transactional messages.");
     }
 
     @Override

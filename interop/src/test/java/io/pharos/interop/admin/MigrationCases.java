@@ -273,7 +273,7 @@ abstract class MigrationCases {
         assertOldMasterServesNobody();
 
         assertThat(group.run(ABORT).failed()).contains("may have taken over", "--force");
-        group.run(MigrationGuide.commands("Go back").get(0)).succeeded();
+        group.run(MigrationGuide.commands("Go back").get(5)).succeeded();
 
         assertThat(group.at(group.apache).offsets().get("offline", "orders", 1)).isEqualTo(17);
         assertEachSendIsAtItsOffset(group.apache);

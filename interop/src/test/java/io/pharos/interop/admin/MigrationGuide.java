@@ -19,7 +19,9 @@ final class MigrationGuide {
                 .takeWhile(line -> !line.startsWith("## "))
                 .map(line -> line.replaceFirst(" #.*", "").strip())
                 .filter(line -> line.startsWith("pharos "))
-                .map(line -> line.matches("pharos (drain|migrate) (?!.*--dry-run).*") ? line + " --yes" : line)
+                .map(line -> line.matches("pharos (drain|migrate|go-back|config set) (?!.*--dry-run).*")
+                        ? line + " --yes"
+                        : line)
                 .toList();
         assertThat(commands).as(heading).isNotEmpty();
         return commands;

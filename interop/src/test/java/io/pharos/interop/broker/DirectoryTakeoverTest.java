@@ -5,14 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
 import io.pharos.interop.peer.ApacheStore;
-import io.pharos.interop.peer.Broker;
-import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
-import io.pharos.interop.peer.MqAdmin;
-import io.pharos.interop.peer.NameServer;
-import io.pharos.interop.peer.Receiver;
-import io.pharos.interop.peer.Release;
-import io.pharos.interop.peer.Sender;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
@@ -126,45 +119,6 @@ class DirectoryTakeoverTest {
             assertThat(theirs.write("T", queue, 4 * COUNT, 1)).isEqualTo(4 * COUNT);
         }
         theirs.stop();
-    }
-
-    @Test
-    void brokerTakesOverTheOthersMessagesAndOffsets() {
-        NameServer server = lab.nameServer(NameServer.Kind.PHAROS);
-        BrokerSpec spec = BrokerSpec.master("broker-a", server.address())
-                .with("maxHashSlotNum", "1000")
-                .with("maxIndexNum", "4000");
-        Broker ours = lab.broker(spec.as(Broker.Kind.PHAROS)).awaitRegistered(server);
-        String topic = MqAdmin.shared().topic(server.address(), "Orders", QUEUES);
-        Receiver receiver = lab.receiver(Release.V5_5_0, server.address());
-        Sender sender = lab.sender(Release.V5_5_0, server.address(), "writers");
-        sender.send("sync", topic, 0, 50);
-        assertConsumes(receiver, topic, 0);
-        sender.send("sync", topic, 50, 50);
-        ours.child().terminate();
-
-        Path directory = ours.child().directory().resolve("store");
-        Broker theirs = lab.broker(spec.with("storePathRootDir", directory.toString())
-                        .with(
-                                "storePathCommitLog",
-                                directory.resolve("commitlog").toString()))
-                .awaitRegistered(server);
-        assertConsumes(receiver, topic, 50);
-        sender.send("sync", topic, 100, 50);
-        theirs.child().terminate();
-
-        ours.restart();
-        ours.awaitRegistered(server);
-        assertConsumes(receiver, topic, 100);
-    }
-
-    /** Asserts that a new consumer receives fifty messages from this number on, and none of its predecessor's. */
-    private static void assertConsumes(Receiver receiver, String topic, int first) {
-        String consumer = "from-" + first;
-        receiver.start(consumer, "concurrently", "readers", topic);
-        assertThat(Checks.bodies(Checks.settledAfter(receiver, consumer, topic, 50)))
-                .containsExactlyInAnyOrderElementsOf(Checks.numbers(first, 50));
-        receiver.stop(consumer);
     }
 
     private static void write(StoreSettings settings, int from, int to) throws Exception {

@@ -66,19 +66,17 @@ class UnsupportedStoreTest {
                 .until(() -> !refused.child().isAlive());
 
         assertThat(Files.readString(refused.child().directory().resolve("errors.log")))
-                .contains(
-                        "compacted topics: 1 [Compacted]",
-                        "static topics: 1 [Static]",
-                        "unacknowledged pop messages: 7 [Popped@g]",
-                        "forceStoreTakeover=true")
-                .doesNotContain("could not be checked", "Timers", "Halves", "[Batch]");
+                .contains("compacted topics: 1 [Compacted]", "static topics: 1 [Static]", "forceStoreTakeover=true")
+                .doesNotContain("could not be checked", "Timers", "Halves", "[Batch]", "Popped");
         assertThat(listing(store)).isEqualTo(before);
 
         for (String forced : List.of("true", "false")) {
             Broker running =
                     lab.broker(pharos.with("forceStoreTakeover", forced)).awaitRegistered(server);
             assertThat(running.child().logged("WARN.*only Apache RocketMQ delivers"))
-                    .isEqualTo(3);
+                    .isEqualTo(2);
+            assertThat(running.child().logged("pop messages of Apache RocketMQ imported count=.7"))
+                    .isEqualTo(forced.equals("true") ? 1 : 0);
             assertBatchTopic(running);
             running.child().terminate();
         }

@@ -73,15 +73,20 @@ final class ApacheBroker {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
+        List<String> prefix = namespace == null ? List.of() : namespace.prefix();
+        return new Broker(launch(prefix, directory, release, releaseOptions, file.toString()), spec, port);
+    }
+
+    static ChildJvm.Launch launch(
+            List<String> prefix, Path directory, Release release, List<String> releaseOptions, String file) {
         List<String> options = new ArrayList<>(releaseOptions);
         options.addAll(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
-        ChildJvm.Launch launch = new ChildJvm.Launch(
-                namespace == null ? List.of() : namespace.prefix(),
+        return new ChildJvm.Launch(
+                prefix,
                 directory,
                 release.classpath(),
                 options,
                 "org.apache.rocketmq.broker.BrokerStartup",
-                List.of("-c", file.toString()));
-        return new Broker(launch, spec, port);
+                List.of("-c", file));
     }
 }

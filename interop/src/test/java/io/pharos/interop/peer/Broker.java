@@ -89,6 +89,15 @@ public final class Broker implements AutoCloseable {
                 launch.arguments());
     }
 
+    /** Lets Pharos or Apache RocketMQ 5.5.0 run with the same file from its next start on. */
+    public void install(Kind kind) {
+        String file = launch.directory().resolve("broker.conf").toString();
+        launch = kind == Kind.PHAROS
+                ? PharosBroker.launch(launch.prefix(), launch.directory(), Lab.ownClasspath(), file)
+                : ApacheBroker.launch(
+                        launch.prefix(), launch.directory(), Release.V5_5_0, Release.V5_5_0.options(), file);
+    }
+
     /** Starts it again after its process has ended. */
     public void restart() {
         child.close();

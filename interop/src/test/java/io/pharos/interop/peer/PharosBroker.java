@@ -43,14 +43,15 @@ final class PharosBroker {
             throw new UncheckedIOException("cannot write " + file, e);
         }
         @Nullable NetworkNamespace namespace = spec.namespace();
+        return new Broker(
+                launch(namespace == null ? List.of() : namespace.prefix(), directory, classpath, file.toString()),
+                spec,
+                port);
+    }
+
+    static ChildJvm.Launch launch(List<String> prefix, Path directory, String classpath, String file) {
         List<String> options = Lab.withClassData(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
-        ChildJvm.Launch launch = new ChildJvm.Launch(
-                namespace == null ? List.of() : namespace.prefix(),
-                directory,
-                classpath,
-                options,
-                "io.pharos.app.Main",
-                List.of("broker", "-c", file.toString()));
-        return new Broker(launch, spec, port);
+        return new ChildJvm.Launch(
+                prefix, directory, classpath, options, "io.pharos.app.Main", List.of("broker", "-c", file));
     }
 }

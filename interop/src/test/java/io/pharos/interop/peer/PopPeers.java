@@ -87,6 +87,18 @@ public final class PopPeers {
         return () -> agent.order(60, List.of("seen"));
     }
 
+    /** Starts {@code SteadyGrpcAgent}. */
+    public DeferredClient steadyGrpcClient(String endpoint, String... options) {
+        return new DeferredClient(startJava(
+                "target/test-classes", "io.pharos.interop.agent.SteadyGrpcAgent", endpoint, false, List.of(options)));
+    }
+
+    /** Starts {@code SteadyRemotingAgent}. */
+    public DeferredClient steadyRemotingClient(String nameServer) {
+        ChildJvm child = lab.agent("steady", "io.pharos.interop.agent.SteadyRemotingAgent", List.of(nameServer));
+        return lab.keep(new DeferredClient(child), child::kill);
+    }
+
     /** Starts Apache RocketMQ's proxy for the lab's cluster, and returns its gRPC endpoint. */
     public String proxy(String nameServer) throws IOException {
         return proxy(nameServer, "");
@@ -98,8 +110,8 @@ public final class PopPeers {
         int port = TestPorts.reserve();
         Path config = Files.writeString(
                 home.resolve("proxy.json"), """
-                {%s "rocketMQClusterName": "lab", "namesrvAddr": "%s", "grpcServerPort": %d, "remotingListenPort": %d,
-                 "localServeAddr": "127.0.0.1", "enableTopicMessageTypeCheck": false}
+                {"enableTopicMessageTypeCheck": false, %s "rocketMQClusterName": "lab", "namesrvAddr": "%s", "grpcServerPort": %d, "remotingListenPort": %d,
+                 "localServeAddr": "127.0.0.1"}
                 """.formatted(members, nameServer, port, TestPorts.reserve()));
         ChildJvm child = ChildJvm.start(
                 new ChildJvm.Launch(

@@ -52,6 +52,8 @@ import io.pharos.protocol.internal.lite.LiteQuery;
 import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
 import io.pharos.protocol.internal.lite.ResetLiteOffset;
 import io.pharos.protocol.internal.migration.GetMigrationStatus;
+import io.pharos.protocol.internal.migration.GetWayBack;
+import io.pharos.protocol.internal.migration.PrepareWayBack;
 import io.pharos.protocol.internal.migration.TakeOverGroup;
 import io.pharos.protocol.internal.mirror.DeleteSavedTail;
 import io.pharos.protocol.internal.mirror.GetGroupMembers;
@@ -177,6 +179,8 @@ public final class BrokerRequests {
             RelayRequest.SPEC,
             ReplicaProof.SPEC,
             GetMigrationStatus.SPEC,
+            GetWayBack.SPEC,
+            PrepareWayBack.SPEC,
             TakeOverGroup.SPEC,
             SkipDelayedMessages.SPEC,
             ListTransactions.SPEC,

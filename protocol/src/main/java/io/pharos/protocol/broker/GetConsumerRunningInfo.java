@@ -7,6 +7,7 @@ import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * GET_CONSUMER_RUNNING_INFO (307): an administrator requests a consumer's runtime state, and the broker forwards the
@@ -27,6 +28,14 @@ public record GetConsumerRunningInfo(
             HeaderMapper.spec(307, "GET_CONSUMER_RUNNING_INFO", GetConsumerRunningInfo.class);
 
     private record Body(List<Subscription> subscriptionSet) {}
+
+    private record Settings(Map<String, String> properties) {}
+
+    /** Reads from a response body whether the consumer has an orderly listener. */
+    public static boolean decodeOrderly(ByteBuffer body) {
+        Settings settings = ApacheJson.decodeWithQueueKeys("consumer running info", body, Settings.class);
+        return "true".equals(settings.properties.get("PROP_CONSUMEORDERLY"));
+    }
 
     /** Reads the consumer's subscriptions from a response body. */
     public static List<Subscription> decodeSubscriptions(ByteBuffer body) {

@@ -358,12 +358,13 @@ public final class AccessAdmin {
     }
 
     /** Creates the users that a group lacks. It fails for users that exist otherwise, and leaves those as they are. */
-    public List<Outcome> addAll(Scope scope, List<UserDetails> users) {
+    public List<Outcome> addAll(Scope scope, List<UserDetails> users, boolean replacesConfigured) {
         return onAll(
                 scope,
                 users,
                 broker -> Step.of(() -> {
-                            Map<BrokerUsers.Added, List<String>> results = addAll(BrokerUsers.of(broker), users, false);
+                            Map<BrokerUsers.Added, List<String>> results =
+                                    addAll(BrokerUsers.of(broker), users, replacesConfigured);
                             String done = results.getOrDefault(BrokerUsers.Added.CREATED, List.of())
                                             .size() + " created, "
                                     + results.getOrDefault(BrokerUsers.Added.UNCHANGED, List.of())

@@ -17,6 +17,7 @@ import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.refusal.KnownRemarks;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -186,16 +187,30 @@ public record BrokerUsers(AdminClient client, String address) {
             throw AdminException.rejected(address + " cannot decrypt the secrets of a Pharos broker; create user "
                     + details.name() + " there with 'pharos user create --secret-file'");
         }
-        if (client.call(address, UserRequest.of(UserRequest.Kind.GET, details.name()))
-                .body()
-                .hasRemaining()) {
-            return Added.DIFFERENT;
+        ByteBuffer existing = client.call(address, UserRequest.of(UserRequest.Kind.GET, details.name()))
+                .body();
+        if (existing.hasRemaining()) {
+            return isSame(AdminClient.decode(address, existing, UserInfo::decode), details)
+                    ? Added.UNCHANGED
+                    : Added.DIFFERENT;
         }
         client.call(address, UserRequest.of(UserRequest.Kind.CREATE, details.user()));
         if (!details.entries().isEmpty()) {
             client.call(address, new PutAcl(false, new Acl(details.name(), details.entries())));
         }
         return Added.CREATED;
+    }
+
+    /** Only Apache RocketMQ shows passwords. */
+    private boolean isSame(UserInfo existing, UserDetails wanted) {
+        return Objects.equals(existing.password(), wanted.user().password())
+                && existing.isSuper() == wanted.user().isSuper()
+                && existing.isEnabled() == wanted.user().isEnabled()
+                && readApacheAcls().stream()
+                        .filter(acl -> acl.user().equals(wanted.name()))
+                        .flatMap(acl -> acl.entries().stream())
+                        .collect(Collectors.toSet())
+                        .equals(Set.copyOf(wanted.entries()));
     }
 
     /** Gives an existing user this password, type, status and entries. Repeatable, but not atomic. */

@@ -9,6 +9,11 @@ public final class ApacheFeatures {
 
     private ApacheFeatures() {}
 
+    /** Whether it is Apache RocketMQ's. Its runtime statistics say that too, but take it up to seconds. */
+    public static boolean isApache(KeyValues config) {
+        return !config.has("clientSigned");
+    }
+
     /** Whether DLedger or a controller chooses the group's master. */
     public static boolean electsMaster(KeyValues config) {
         return config.isTrue("enableDLegerCommitLog") || config.isTrue("enableControllerMode");

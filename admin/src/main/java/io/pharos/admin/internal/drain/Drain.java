@@ -60,6 +60,7 @@ public final class Drain {
     private boolean isUndone;
 
     private boolean hasRecordedOptions;
+    private boolean hasEndedSlots;
 
     /**
      * A snapshot with nothing pending, after which only handed-over messages have become due. Consumers need to reach
@@ -239,6 +240,9 @@ public final class Drain {
         if (!snapshot.isReadOnly() && snapshot.runtime().supportsDrain()) {
             KeyMoves moves = new KeyMoves(broker.client());
             attempt(broker.name(), () -> moves.leave(broker.name()), blockers);
+        } else if (!snapshot.runtime().supportsDrain() && !hasEndedSlots) {
+            attempt(broker.name(), () -> new KeyMoves(broker.client()).endSlotsAt(broker), blockers);
+            hasEndedSlots = blockers.size() == before;
         }
         if (blockers.size() > before && options.force()) {
             warnings.add("keys move without order: " + blockers.remove(before).detail());

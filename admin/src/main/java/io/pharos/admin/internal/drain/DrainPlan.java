@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.order.KeyMoves;
+import io.pharos.admin.internal.order.OrderedTopics;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.protocol.extension.Deduplication;
@@ -71,7 +72,8 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
                 .ifPresent((broker.runtime().supportsDrain() ? warnings : problems)::add);
         List<String> ordered = Stream.concat(
                         topics.values().stream().filter(TopicAdmin::isOrdered).map(TopicConfig::name),
-                        KeyMoves.readInOrderAt(broker).stream())
+                        (broker.runtime().supportsDrain() ? KeyMoves.readInOrderAt(broker) : OrderedTopics.at(broker))
+                                .stream())
                 .distinct()
                 .toList();
         List<String> uncovered =

@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.BrokerRuntime;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.message.Resender;
+import io.pharos.admin.internal.message.RetryTargets;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
@@ -19,6 +20,7 @@ import io.pharos.protocol.internal.pop.ListPopRetries;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,8 +66,10 @@ final class Handover {
     /** Pop retries that are copied but not yet released. Several groups may retry one record. */
     private final Map<ListPopRetries.Retry, Resender.Copy> copiedRetries = new ConcurrentHashMap<>();
 
+    private final Map<String, Boolean> knownGroups = new ConcurrentHashMap<>();
     private final AtomicLong moved = new AtomicLong();
     private final AtomicLong maxLateMillis = new AtomicLong();
+    private RetryTargets retryTargets;
     private boolean markerGroupExists;
 
     /** Where the next time slice resumes, so that timers without a target do not hold up the others. */
@@ -79,6 +83,7 @@ final class Handover {
         this.source = source;
         this.apacheTimers = apacheTimers;
         this.clock = source.client().clock();
+        retryTargets = new RetryTargets(source);
     }
 
     long moved() {
@@ -97,6 +102,7 @@ final class Handover {
      */
     List<String> run(BrokerSnapshot snapshot, RouteSnapshot routes, boolean producersGone) {
         long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
+        retryTargets = new RetryTargets(source);
         targetLevels.clear();
         targetTimerLimits.clear();
         List<String> problems = new ArrayList<>();
@@ -152,7 +158,16 @@ final class Handover {
                                         "no other writable broker of topic " + origin + " accepts a timer of "
                                                 + remaining.toSeconds()
                                                 + " s; run 'pharos broker copy-metadata', or set timerWheelEnable and timerMaxDelaySec there"));
-                copy = Resender.sendRetry(target, retry.group(), origin, record, retry.attempts(), retry.dueMillis());
+                copy = retryTargets.isApache(target, retry.group())
+                        ? retryTargets.sendForPops(
+                                target,
+                                retry.group(),
+                                origin,
+                                record,
+                                record.reconsumeTimes() + retry.attempts(),
+                                retry.dueMillis())
+                        : Resender.sendRetry(
+                                target, retry.group(), origin, record, retry.attempts(), retry.dueMillis());
                 copiedRetries.put(retry, copy);
             }
             copy.verify();
@@ -337,6 +352,13 @@ final class Handover {
     private Sent send(
             MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes, boolean mayUseLevel) {
         String topic = realTopic(record);
+        String origin = MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC);
+        if (topic.startsWith(Names.RETRY) && origin != null) {
+            Optional<Resender.Copy> retry = sendPopRetry(record, origin, dueMillis, remaining, routes);
+            if (retry.isPresent()) {
+                return new Sent(retry.get(), null);
+            }
+        }
         List<BrokerRef> candidates = candidatesFor(topic, record, routes);
         Optional<BrokerClient> timed = timerTarget(candidates, remaining);
         if (timed.isPresent()) {
@@ -360,6 +382,41 @@ final class Handover {
                 candidates.isEmpty()
                         ? "no other writable broker has topic " + topic + "; run 'pharos broker copy-metadata'"
                         : "no other broker has a delay level that is long enough; extend its messageDelayLevel");
+    }
+
+    /** Empty for a retry that may keep its topic. One that has the form of Apache RocketMQ's pops cannot be sent there. */
+    private Optional<Resender.Copy> sendPopRetry(
+            MessageRecord record, String origin, long dueMillis, Duration remaining, RouteSnapshot routes) {
+        String topic = realTopic(record);
+        String name = topic.substring(Names.RETRY.length());
+        boolean hasPopForm = (name.endsWith("_" + origin) || name.endsWith("+" + origin))
+                && !knownGroups.computeIfAbsent(name, group -> source.groups().containsKey(group));
+        String group = hasPopForm ? name.substring(0, name.length() - origin.length() - 1) : name;
+        Optional<BrokerClient> found = timerTarget(candidatesFor(origin, record, routes), remaining);
+        if (found.isEmpty()) {
+            for (BrokerRef candidate : routes.alternatives(topic)) {
+                if (retryTargets.needPopForm(new BrokerClient(source.client(), candidate), group, origin)) {
+                    throw AdminException.rejected(
+                            "no other broker of topic " + origin + " accepts a timer for the retries of group " + group
+                                    + "; set timerWheelEnable and timerMaxDelaySec there");
+                }
+            }
+            return Optional.empty();
+        }
+        BrokerClient target = found.get();
+        if (hasPopForm ? retryTargets.isApache(target, group) : retryTargets.needPopForm(target, group, origin)) {
+            return Optional.of(
+                    retryTargets.sendForPops(target, group, origin, record, record.reconsumeTimes(), dueMillis));
+        }
+        // A group that pops may lack its retry topic at this broker, and have it at one of Apache RocketMQ.
+        return hasPopForm || (!retryTargets.isApache(target, group) && mayMisplace(group, routes))
+                ? Optional.of(Resender.sendRetry(target, group, origin, record, 0, dueMillis))
+                : Optional.empty();
+    }
+
+    private boolean mayMisplace(String group, RouteSnapshot routes) {
+        return routes.alternatives(Names.RETRY + group).stream()
+                .anyMatch(candidate -> retryTargets.isApache(new BrokerClient(source.client(), candidate), group));
     }
 
     /** The levels of a broker need not be sorted. */

@@ -101,6 +101,7 @@ public final class DeadLetterResend {
         }
         boolean broadcasts = broadcasts(target);
         Set<String> resent = new HashSet<>();
+        RetryTargets retries = new RetryTargets(queue.broker());
         return copyAll(queue, filter, (letter, done) -> {
             if (broadcasts && !resent.add(originOf(letter))) {
                 done.run();
@@ -109,7 +110,7 @@ public final class DeadLetterResend {
             client.poller()
                     .pause(Duration.ofNanos(
                             Math.max(0, rate.charge(1, client.clock().monotonicNanos()))));
-            send(target, topic, letter, done);
+            send(retries, target, topic, letter, done);
         });
     }
 
@@ -127,14 +128,17 @@ public final class DeadLetterResend {
     }
 
     /** A copy that has become a dead letter replaces its original, so that the next run does not resend both. */
-    private void send(BrokerClient target, String topic, MessageRecord letter, Runnable done) {
+    private void send(RetryTargets retries, BrokerClient target, String topic, MessageRecord letter, Runnable done) {
         String origin = MessageProperties.get(letter.properties(), MessageProperties.RETRY_TOPIC);
         if (!topic.startsWith(Names.RETRY) && origin != null && !origin.equals(topic)) {
             throw AdminException.rejected("a dead letter is from topic " + origin + ", but group " + group
                     + " now reads only " + topic + "; restore its " + LiteGroup.BIND_TOPIC
                     + ", or select the other letters with --topic " + topic);
         }
-        Resender.Copy copy = Resender.send(target, topic, letter, 0, 0);
+        Resender.Copy copy =
+                topic.startsWith(Names.RETRY) && origin != null && retries.needPopForm(target, group, origin)
+                        ? retries.sendForPops(target, group, origin, letter, 0, 0)
+                        : Resender.send(target, topic, letter, 0, 0);
         copy.verifyDurable();
         done.run();
         copy.verify();
@@ -278,7 +282,12 @@ public final class DeadLetterResend {
                 client,
                 List.of(target.name()),
                 name -> Step.of(() -> {
-                    send(target, topicFor(target), letter, () -> detail.append(tryMark(queue, letter)));
+                    send(
+                            new RetryTargets(queue.broker()),
+                            target,
+                            topicFor(target),
+                            letter,
+                            () -> detail.append(tryMark(queue, letter)));
                     return "resent";
                 })));
         return new Outcome(queue.broker().name(), true, detail.toString());

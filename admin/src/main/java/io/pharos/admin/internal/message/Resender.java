@@ -113,6 +113,16 @@ public final class Resender {
                 new Attempts(record.reconsumeTimes(), isDead ? -1 : Integer.MAX_VALUE));
     }
 
+    /** As {@link #send}, with further properties. */
+    static Copy sendAs(
+            BrokerClient target,
+            String topic,
+            MessageRecord record,
+            Map<String, String> properties,
+            int reconsumeTimes) {
+        return send(target, PRODUCER_GROUP, topic, 0, record, properties, Attempts.unlimited(reconsumeTimes));
+    }
+
     /** The consumer group of a retry or dead letter topic; null for another topic. */
     public static @Nullable String groupOf(String topic) {
         return Stream.of(Names.RETRY, Names.DEAD_LETTERS)

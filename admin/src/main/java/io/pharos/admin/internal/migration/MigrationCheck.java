@@ -5,6 +5,7 @@ import io.pharos.admin.internal.cluster.ApacheFeatures;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
+import io.pharos.admin.internal.order.OrderedTopics;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.migration.MigrationStatus;
 import io.pharos.protocol.internal.migration.MigrationStatus.Pops;
@@ -114,6 +115,7 @@ final class MigrationCheck {
                     .add("an unfinished migration has stopped sends and reads; finish it, or undo it with --abort");
         }
         checkNameServers(config, pharos);
+        OrderedTopics.warningFor(apache, null).ifPresent(findings.warnings()::add);
         KeyValues pharosConfig = pharos.broker().config();
         new SettingsCheck(config, pharosConfig).run(findings);
         AccessCheck access = new AccessCheck(config, pharosConfig);

@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.order;
 
+import io.pharos.admin.internal.cluster.ApacheFeatures;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.order.TopicSlots.Goal;
@@ -90,6 +91,14 @@ public final class KeyMoves {
         return own.stream()
                 .filter(SlotSurvey::needsOrder)
                 .filter(status -> status.readers().expected().isEmpty() || confirmed.contains(status.topic()))
+                .map(GetSlots.Status::topic)
+                .toList();
+    }
+
+    /** The topics in which a broker's gRPC producers place keys by the formula of the Java clients. */
+    public static List<String> unifiedAt(BrokerClient broker) {
+        return SlotSurvey.read(broker, null).stream()
+                .filter(status -> status.slots().unified())
                 .map(GetSlots.Status::topic)
                 .toList();
     }
@@ -257,6 +266,7 @@ public final class KeyMoves {
      */
     <T> T stopping(Set<String> brokers, @Nullable String only, Supplier<T> change) {
         SlotSurvey all = SlotSurvey.readIfPossible(client);
+        warnOfApache(all, brokers, only);
         Set<String> running = new TreeSet<>(brokers);
         running.retainAll(all.brokers());
         try {
@@ -279,6 +289,45 @@ public final class KeyMoves {
         return change.get();
     }
 
+    private void warnOfApache(SlotSurvey all, Set<String> brokers, @Nullable String only) {
+        warnOfApache(
+                all.reports().entrySet().stream()
+                        .filter(report -> brokers.contains(report.getKey().name())
+                                && report.getValue().isEmpty())
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                only);
+    }
+
+    /** Apache RocketMQ reports no topic as read in order. A caller who may not ask it goes on without the names. */
+    void warnOfApache(Collection<BrokerClient> brokers, @Nullable String only) {
+        client.gather(
+                        brokers,
+                        broker -> ApacheFeatures.isApache(broker.config())
+                                ? OrderedTopics.warningFor(broker, only)
+                                : Optional.<String>empty())
+                .value()
+                .values()
+                .forEach(warning -> warning.ifPresent(client::warn));
+    }
+
+    /** The topics with slots that a broker group has too. */
+    public List<String> withSlotsAt(BrokerClient broker) {
+        List<String> fixed = SlotSurvey.read(client, null)
+                .topics(null, status -> status.slots().isFixed());
+        return List.copyOf(broker.topics(Set.copyOf(fixed)).keySet());
+    }
+
+    /** Lets the keys of a broker group's topics follow the route, and no consumer wait for it, because Apache RocketMQ takes no part in moves. */
+    public void endSlotsAt(BrokerClient broker) {
+        for (TopicSlots topic : withSlots(null)) {
+            if (!broker.topics(Set.of(topic.name())).isEmpty()) {
+                topic.unfix();
+                topic.release(broker.name());
+            }
+        }
+    }
+
     /** Goes on without a group that a fence has stopped while it is down. */
     void fenced(String broker, @Nullable String only) {
         if (down.contains(broker)) {
@@ -298,8 +347,9 @@ public final class KeyMoves {
     <T> T resuming(Set<String> brokers, @Nullable String only, Supplier<T> change) {
         List<TopicSlots> topics = List.of();
         try {
-            topics = prepare(
-                    SlotSurvey.readIfPossible(client), only, topic -> topic.needsMoveTo(brokers), Set.of(), false);
+            SlotSurvey all = SlotSurvey.readIfPossible(client);
+            warnOfApache(all, brokers, only);
+            topics = prepare(all, only, topic -> topic.needsMoveTo(brokers), Set.of(), false);
         } catch (AdminException failure) {
             client.warn(
                     "keys may move without order, so newer messages can overtake older ones: " + failure.getMessage());
@@ -415,7 +465,9 @@ public final class KeyMoves {
     public Outcome giveUpOrder(String name) {
         for (TopicSlots topic : withSlots(name)) {
             topic.release(ReleaseSlots.ALL);
-            if (!topic.missingOwners().isEmpty()) {
+            if (topic.hasOwnerWithoutSlots()) {
+                topic.unfix();
+            } else if (!topic.missingOwners().isEmpty()) {
                 await(List.of(topic), Limits.withoutOrder(topic.missingOwners()), Goal.LEFT);
             }
         }

@@ -46,6 +46,15 @@ public record OrderedStops(AdminClient client) {
                         () -> new FenceAdmin(client).lift(broker, topic));
     }
 
+    /** Gives the warning of {@link #setOnBrokers} for Apache RocketMQ's brokers, whose keys move without order. Changes nothing. */
+    public void preview(Scope scope, Map<String, String> changes) {
+        if (changes.containsKey(BrokerClient.PERMISSION_KEY)) {
+            new KeyMoves(client)
+                    .warnOfApache(
+                            Survey.of(client, scope, BrokerClient::name).value().keySet(), null);
+        }
+    }
+
     /** See {@link ConfigAdmin#setOnBrokers}. */
     public List<Outcome> setOnBrokers(Scope scope, Map<String, String> changes) {
         Supplier<List<Outcome>> change = () -> new ConfigAdmin(client).setOnBrokers(scope, changes);

@@ -194,6 +194,11 @@ final class TopicSlots {
         return statuses().allMatch(GetSlots.Status::isLevelFree);
     }
 
+    /** Whether a group that has slots now runs Apache RocketMQ or an earlier release. */
+    boolean hasOwnerWithoutSlots() {
+        return !Collections.disjoint(unable, slots().owners());
+    }
+
     /** The groups that have slots, and have left the route. */
     Set<String> missingOwners() {
         Set<String> missing = slots().owners();

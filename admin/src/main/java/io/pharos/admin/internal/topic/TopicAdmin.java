@@ -15,6 +15,7 @@ import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.order.KeyMoves;
+import io.pharos.admin.internal.order.OrderedTopics;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -281,8 +282,7 @@ public final class TopicAdmin {
 
     /** Whether a topic is marked as one whose producers choose queues by key, or by the name of a lite topic. */
     public static boolean isOrdered(TopicConfig topic) {
-        String type = topic.attributes().get("message.type");
-        return topic.order() || "FIFO".equals(type) || "LITE".equals(type);
+        return OrderedTopics.isDeclared(topic);
     }
 
     /** Whether a change moves the keys of an ordered topic to other queues without keeping their order. */

@@ -38,6 +38,7 @@ import picocli.CommandLine.Parameters;
             AclCommand.Revoke.class,
             AclCommand.Check.class,
             AclCommand.Denials.class,
+            AclExportCommand.class,
             AclImportCommand.class
         })
 public final class AclCommand extends CommandGroup {

@@ -2,15 +2,20 @@ package io.pharos.app.internal.access;
 
 import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.access.BrokerUsers;
+import io.pharos.admin.internal.access.UserReplacement;
+import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.ScopeOptions;
 import io.pharos.app.internal.cli.Table;
 import io.pharos.broker.access.internal.plain.PlainAcl;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.route.Names;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +30,13 @@ import picocli.CommandLine.Parameters;
 /** {@code pharos acl import}. */
 @Command(
         name = "import",
-        description = "Creates users from ACL 1.0 files, or from a running broker. Existing users stay as they are.")
+        description =
+                "Creates users from ACL 1.0 files, an export or a running broker. Existing users stay as they are.")
 final class AclImportCommand extends ClientCommand {
-    @Parameters(arity = "0..*", paramLabel = "FILE", description = "A file such as plain_acl.yml.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "FILE",
+            description = "A file such as plain_acl.yml, or one of 'pharos acl export'.")
     private List<Path> files = new ArrayList<>();
 
     @Option(
@@ -39,6 +48,12 @@ final class AclImportCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Shows the users and their entries, and creates nothing.")
     private boolean dryRun;
 
+    @Option(
+            names = "--replace",
+            description =
+                    "Makes them the only users of the --broker: changes those that differ, and deletes all others.")
+    private boolean replace;
+
     @Mixin
     private ScopeOptions scope = new ScopeOptions();
 
@@ -46,6 +61,9 @@ final class AclImportCommand extends ClientCommand {
     protected int run() throws IOException {
         if (files.isEmpty() == (source == null)) {
             throw usage("give ACL 1.0 files, or --from-broker");
+        }
+        if (replace && scope.get().brokers().isEmpty()) {
+            throw usage("--replace needs --broker");
         }
         List<UserDetails> users = source == null ? readFiles() : readBroker(source);
         if (users.isEmpty()) {
@@ -55,7 +73,12 @@ final class AclImportCommand extends ClientCommand {
                             : source + " has no users; for ACL 1.0, import its plain_acl.yml");
         }
         if (!dryRun) {
-            return output().outcomes(new AccessAdmin(admin()).addAll(scope.get(), users));
+            Credential signer = connection().credential();
+            return output().outcomes(
+                            replace
+                                    ? new UserReplacement(admin(), users, signer == null ? "" : signer.accessKey())
+                                            .run(scope.get())
+                                    : new AccessAdmin(admin()).addAll(scope.get(), users, source != null));
         }
         Map<String, List<String>> rights = new TreeMap<>();
         users.forEach(user -> rights.put(
@@ -80,6 +103,12 @@ final class AclImportCommand extends ClientCommand {
     }
 
     private List<UserDetails> readFiles() throws IOException {
+        if (files.size() == 1 && Files.isRegularFile(files.get(0))) {
+            byte[] content = Files.readAllBytes(files.get(0));
+            if (content.length > 0 && content[0] == '[') {
+                return AdminClient.decode(files.get(0).toString(), ByteBuffer.wrap(content), UserDetails::decodeAll);
+            }
+        }
         PlainAcl acl = PlainAcl.read(files);
         acl.warnings().forEach(output()::notice);
         if (acl.hasAddressLists()) {

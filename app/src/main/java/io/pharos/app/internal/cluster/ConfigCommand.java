@@ -13,9 +13,11 @@ import io.pharos.app.internal.cli.ScopeOptions;
 import io.pharos.app.internal.cli.Table;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,6 +86,15 @@ public final class ConfigCommand extends CommandGroup {
             Scope scope = servers.scope.get();
             Partial<List<KeyValues>> current =
                     nameServers ? configs.ofNameServers(changes.keySet()) : configs.ofBrokers(scope, changes.keySet());
+            if (!nameServers) {
+                Set<String> shown = new HashSet<>();
+                admin().onWarning(text -> {
+                    if (shown.add(text)) {
+                        output().notice("warning: " + text);
+                    }
+                });
+                new OrderedStops(admin()).preview(scope, changes);
+            }
             confirm("set " + changes + " on "
                     + current.value().stream().map(KeyValues::server).toList());
             return output().outcomes(

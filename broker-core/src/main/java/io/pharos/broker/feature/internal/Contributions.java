@@ -9,6 +9,7 @@ import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Gate;
@@ -75,6 +76,9 @@ public interface Contributions {
 
     /** Adds state that every replica derives from the log. */
     void state(StateComponent component);
+
+    /** Declares the way back for state that has no component, or replaces a component's declaration by one with checks. */
+    void wayBack(WayBack declaration);
 
     /** Adds work that runs only while the broker is the master. */
     void masterService(MasterService service);

@@ -15,6 +15,7 @@ public final class StopReport {
     private final List<String> problems = new ArrayList<>();
     private long delayed;
     private boolean snapshotsFailed;
+    private boolean isHandedOver;
 
     /** Adds a sentence for the operator. */
     public void problem(String sentence) {
@@ -50,8 +51,13 @@ public final class StopReport {
         delayed = messages;
     }
 
+    /** Apache RocketMQ is to start next, and delivers the delayed messages. */
+    public void handedOver() {
+        isHandedOver = true;
+    }
+
     public long delayed() {
-        return delayed;
+        return isHandedOver ? 0 : delayed;
     }
 
     public List<String> problems() {

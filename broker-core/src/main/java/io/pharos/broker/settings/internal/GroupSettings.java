@@ -7,6 +7,7 @@ import io.pharos.broker.state.internal.ChangeLog;
 import io.pharos.broker.state.internal.GroupLevel;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.RequestFailed;
@@ -191,8 +192,10 @@ public final class GroupSettings implements StateComponent, MasterService {
     }
 
     @Override
-    public boolean endsWithHandBack() {
-        return true;
+    public WayBack wayBack() {
+        return WayBack.ends(
+                "Run-time settings",
+                "The stop appends them to the configuration file. Keys that only Pharos has are ignored.");
     }
 
     @Override

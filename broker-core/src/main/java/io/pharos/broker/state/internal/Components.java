@@ -129,7 +129,7 @@ final class Components {
                 }
                 if (offset >= slot.from) {
                     slot.dirty = true;
-                    if (!(slot.component.endsWithHandBack() && isFromApache.test(offset))) {
+                    if (!(isFromApache.test(offset) && slot.component.wayBack().fate() == WayBack.Fate.ENDS)) {
                         slot.component.apply(state.change(), offset);
                     }
                 } else if (isNew) {

@@ -103,6 +103,11 @@ public final class GroupLevel implements EncodedComponent {
     }
 
     @Override
+    public WayBack wayBack() {
+        return WayBack.resumes("The feature level", "It is ignored.");
+    }
+
+    @Override
     public int featureLevel() {
         return FIRST_RECORDED_LEVEL;
     }

@@ -81,12 +81,18 @@ public final class Snapshots {
     }
 
     /** Restores each component, and returns the offset to replay from. */
-    long restore() throws IOException {
+    long restore(boolean isFromApache) throws IOException {
         byte[] checkpoint = logged(file(CHECKPOINT).load()).content().orElse(null);
         long unchangedTo = checkpoint == null ? 0 : ByteBuffer.wrap(checkpoint).getLong();
         long from = log.end();
         boolean lost = false;
         for (Slot slot : components.all()) {
+            if (isFromApache && checkpoint != null && slot.component.wayBack().fate() != WayBack.Fate.RESUMES) {
+                // A slave copies the state from its master.
+                lost = true;
+                startEmpty(slot, log.end());
+                continue;
+            }
             String name = slot.component.name();
             GenerationalFile.Loaded loaded = logged(file(name).verify());
             if (loaded.isLost()) {
@@ -98,11 +104,8 @@ public final class Snapshots {
                 // An older build has written no snapshot of state that the group has never used.
                 boolean unused = checkpoint != null
                         && (slot.component.isOptional() || slot.component.featureLevel() > components.level.inUse());
-                slot.from = unused ? unchangedTo : log.end();
                 lost |= !unused;
-                slot.dirty = true;
-                missing = true;
-                slot.component.restore(null);
+                startEmpty(slot, unused ? unchangedTo : log.end());
             } else {
                 try (DataInputStream in = new DataInputStream(file(name).openContent(source))) {
                     long offset = in.readLong();
@@ -118,6 +121,13 @@ public final class Snapshots {
         }
         replayFrom = from;
         return from;
+    }
+
+    private void startEmpty(Slot slot, long from) throws IOException {
+        slot.from = from;
+        slot.dirty = true;
+        missing = true;
+        slot.component.restore(null);
     }
 
     private static GenerationalFile.Loaded logged(GenerationalFile.Loaded loaded) {

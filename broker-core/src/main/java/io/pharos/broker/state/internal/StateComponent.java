@@ -28,13 +28,8 @@ public interface StateComponent {
         return Build.BASE_LEVEL;
     }
 
-    /**
-     * Whether its state ends when the store is handed back to Apache RocketMQ, which has its own. A slave of that master
-     * ignores its records, which are still in the log.
-     */
-    default boolean endsWithHandBack() {
-        return false;
-    }
+    /** What it means for this state that Apache RocketMQ takes over the store. Its feature may add checks to the result. */
+    WayBack wayBack();
 
     /**
      * Whether an older build may run the group without this state. Its records are then stored in a form that such a build

@@ -102,10 +102,15 @@ public final class StateLog implements StateWriter, AutoCloseable {
 
     /** Restores the snapshots and replays the confirmed records after them. */
     public void start() throws IOException {
+        start(false);
+    }
+
+    /** The same for a store that Apache RocketMQ may have had last; see {@link WayBack.Fate}. */
+    public void start(boolean isFromApache) throws IOException {
         components.lock.lock();
         try {
             apacheLogEnd.load(log.end());
-            applied = snapshots.restore();
+            applied = snapshots.restore(isFromApache);
             catchUp();
         } finally {
             components.lock.unlock();
@@ -126,7 +131,7 @@ public final class StateLog implements StateWriter, AutoCloseable {
         rewind();
     }
 
-    /** Sets where the next records come from; see {@link StateComponent#endsWithHandBack}. */
+    /** Sets where the next records come from; see {@link WayBack.Fate#ENDS}. */
     public void setMasterIsApache(boolean isApache) throws IOException {
         if (isApache) {
             apacheLogEnd.follow();

@@ -4,6 +4,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.access.UserDetails;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -92,8 +93,10 @@ final class UserTable implements EncodedComponent {
     }
 
     @Override
-    public boolean endsWithHandBack() {
-        return true;
+    public WayBack wayBack() {
+        return WayBack.ends(
+                "Users",
+                "Apache RocketMQ has its own, as they were when it stopped. Copy the current ones with 'pharos acl export' and 'pharos acl import --replace'.");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -104,6 +105,13 @@ final class Catalog implements EncodedComponent {
     @Override
     public String name() {
         return "catalog";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.ends(
+                "The catalog, with its fields that begin with `~`",
+                "The group fetches no change that it has missed, so it must be running for each.");
     }
 
     @Override

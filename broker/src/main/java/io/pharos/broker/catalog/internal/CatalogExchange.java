@@ -268,7 +268,10 @@ final class CatalogExchange {
         Map<String, Page> pages = peers.poll(masters);
         Map<String, String> reached = new TreeMap<>(masters);
         reached.keySet().retainAll(pages.keySet());
-        if (!pages.isEmpty() && sources.nameServers().store().isNew() && catalog.latest() == 0) {
+        // Apache RocketMQ has got the commands themselves, and no record of them.
+        boolean isNew =
+                sources.nameServers().store().isNew() || sources.storage().isFromApache();
+        if (!pages.isEmpty() && isNew && catalog.latest() == 0) {
             backlog.beginAfter(
                     pages.values().stream().mapToLong(Page::latest).max().orElse(0));
         }

@@ -49,7 +49,8 @@ final class PeerMasters {
     private final Map<String, Pause> paused = new ConcurrentHashMap<>();
     private final Set<String> believed = new HashSet<>();
 
-    private record Pause(long nanos, boolean isForeign, String reason) {}
+    /** It ends when the group has another master, as after a migration. */
+    private record Pause(String address, long nanos, boolean isForeign, String reason) {}
 
     PeerMasters(CatalogSources sources, Calls calls, Members members, Catalog catalog) {
         this.sources = sources;
@@ -126,7 +127,10 @@ final class PeerMasters {
         List<String> addresses = masters.keySet().stream()
                 .filter(address -> {
                     Pause pause = paused.get(masters.get(address));
-                    return pause == null || pause.isForeign || now - pause.nanos > Calls.PAUSE.toNanos();
+                    return pause == null
+                            || pause.isForeign
+                            || !pause.address.equals(address)
+                            || now - pause.nanos > Calls.PAUSE.toNanos();
                 })
                 .toList();
         Map<String, Page> pages = new TreeMap<>();
@@ -145,7 +149,7 @@ final class PeerMasters {
                     if (response.code() == ResponseCode.SUCCESS && isBelieved(address, response, nonce)) {
                         Page page = Page.decode(response.body());
                         if (page.isForeignTo(catalog)) {
-                            pause(group, new Pause(now, true, "it has the catalog of another cluster"));
+                            pause(group, new Pause(address, now, true, "it has the catalog of another cluster"));
                         } else {
                             paused.remove(group);
                             believed.add(group);
@@ -156,12 +160,16 @@ final class PeerMasters {
                         pause(
                                 group,
                                 new Pause(
+                                        address,
                                         now,
                                         false,
                                         "give all brokers the same innerClientAuthenticationCredentials, or list them in operatorAllow"));
                     } else if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
                             || response.code() == ResponseCode.NO_PERMISSION) {
-                        pause(group, new Pause(now, false, Quoted.boundedReason(String.valueOf(response.remark()))));
+                        pause(
+                                group,
+                                new Pause(
+                                        address, now, false, Quoted.boundedReason(String.valueOf(response.remark()))));
                     }
                 });
         return pages;

@@ -5,6 +5,7 @@ import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.Exchange;
@@ -113,6 +114,11 @@ public final class LockOwners implements EncodedComponent, Interceptor {
     @Override
     public String name() {
         return "locks";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.ends("Queue locks", "Consumers lock their queues again.");
     }
 
     @Override

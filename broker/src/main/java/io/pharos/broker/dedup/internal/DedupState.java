@@ -5,6 +5,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.message.BatchMembers;
 import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.message.MessageRecord;
@@ -60,6 +61,11 @@ public final class DedupState implements StateComponent {
     @Override
     public String name() {
         return "dedup";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.ends("Deduplication", "Repeated sends are stored twice.");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -87,8 +88,10 @@ public final class LaneTable implements EncodedComponent {
     }
 
     @Override
-    public boolean endsWithHandBack() {
-        return true;
+    public WayBack wayBack() {
+        return WayBack.ends(
+                "Lanes",
+                "The command deletes them, which hands their messages back. A lane that is left becomes an ordinary group.");
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateFiles;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -44,6 +45,13 @@ final class LiteLog extends BatchingLog<LiteChange> {
     @Override
     public String name() {
         return "lite";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.resumes(
+                "Lite topics",
+                "Lite consumers get none of the stored messages, so the command waits until they are consumed.");
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -68,6 +69,11 @@ public final class MirrorState implements EncodedComponent {
     @Override
     public String name() {
         return "mirror";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.resumes("Regions", "There is no standby.");
     }
 
     @Override

@@ -16,6 +16,11 @@ public interface LagFacts {
             return false;
         }
 
+        /** The same, unless a pull consumer has got further since. */
+        default boolean poppedLast(String group, String topic) {
+            return false;
+        }
+
         /** Whether a consumer of a group waits for messages of a topic, or holds some. */
         default boolean isPopping(String group, String topic) {
             return false;

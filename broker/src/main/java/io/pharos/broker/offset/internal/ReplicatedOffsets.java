@@ -2,6 +2,7 @@ package io.pharos.broker.offset.internal;
 
 import io.pharos.broker.role.internal.MasterService;
 import io.pharos.broker.state.internal.StateComponent;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import java.util.List;
 import java.util.Map;
@@ -49,4 +50,9 @@ public interface ReplicatedOffsets extends StateComponent, MasterService {
 
     /** Removes the offsets of a deleted topic without a record. */
     void forgetTopic(String topic);
+
+    @Override
+    default WayBack wayBack() {
+        return WayBack.shared("Consumer offsets", "They stay.");
+    }
 }

@@ -6,6 +6,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.Slots;
@@ -89,8 +90,10 @@ public final class CutTable implements EncodedComponent {
     }
 
     @Override
-    public boolean endsWithHandBack() {
-        return true;
+    public WayBack wayBack() {
+        return WayBack.ends(
+                "Slots and the progress of moves (`moveProgress`)",
+                "The command ends the slots. Keys follow the route without order, and the proxy places them by its own formula.");
     }
 
     @Override

@@ -156,6 +156,13 @@ public final class OwedMessages {
                 && !RetryOrigin.isDeleted(store, topic, record);
     }
 
+    /** Passes on the delayed and timed records that wait for some topics. */
+    public void forEachWaiting(Set<String> destinations, RecordScan.Sink sink) throws IOException {
+        for (WaitingMessages part : waiting) {
+            part.forEachOf(destinations, sink);
+        }
+    }
+
     /** Whether a delayed or timed record has yet to become due. */
     public boolean isWaiting(MessageRecord record) throws IOException {
         for (WaitingMessages part : waiting) {
@@ -181,9 +188,7 @@ public final class OwedMessages {
 
         RecordScan.Sink once = records -> retries.accept(
                 records.stream().filter(record -> seen.add(attemptOf(record))).toList());
-        for (WaitingMessages part : waiting) {
-            part.forEachOf(retryTopics.of(group), once);
-        }
+        forEachWaiting(retryTopics.of(group), once);
         for (GroupQueue queue : queuesOf(group, retryTopics.of(group))) {
             RecordScan.allBatches(
                     store, queue.name(), starts.getOrDefault(queue, 0L), record -> isUnfinished(group, record), once);

@@ -5,6 +5,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.WayBack;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the pop state to the state log. Thread-safe. */
@@ -19,6 +20,13 @@ final class PopLog extends BatchingLog<PopChange> {
     @Override
     public String name() {
         return "pop";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.ends(
+                "Popped messages",
+                "Consumers continue at their oldest unacknowledged message, so some messages repeat.");
     }
 
     @Override

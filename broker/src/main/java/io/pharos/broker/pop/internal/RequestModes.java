@@ -6,6 +6,7 @@ import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.table.TableFile;
 import io.pharos.protocol.broker.GetAllRequestModes;
 import io.pharos.protocol.broker.GroupConfig;
@@ -91,6 +92,11 @@ public final class RequestModes implements EncodedComponent {
     @Override
     public String name() {
         return "modes";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.shared("Request modes", "They stay.");
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateWriter;
 import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.json.Json;
@@ -54,8 +55,8 @@ public final class Creators implements EncodedComponent {
     }
 
     @Override
-    public boolean endsWithHandBack() {
-        return true;
+    public WayBack wayBack() {
+        return WayBack.ends("Quotas", "None applies.");
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.pharos.broker.quota.internal;
 import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import java.nio.ByteBuffer;
@@ -66,8 +67,8 @@ abstract sealed class QuotaState implements EncodedComponent {
     }
 
     @Override
-    public boolean endsWithHandBack() {
-        return true;
+    public WayBack wayBack() {
+        return WayBack.ends("Quotas", "None applies.");
     }
 
     /** The quotas of a kind by name, as a live, thread-safe view. */

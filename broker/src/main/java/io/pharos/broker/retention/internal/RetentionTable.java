@@ -4,6 +4,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -49,6 +50,11 @@ public final class RetentionTable implements EncodedComponent {
         return entries.getOrDefault(topic, ABSENT);
     }
 
+    /** Whether a topic has a retention of its own, or expired messages. */
+    public boolean has(String topic) {
+        return entries.containsKey(topic);
+    }
+
     Set<String> topics() {
         return entries.keySet();
     }
@@ -90,8 +96,10 @@ public final class RetentionTable implements EncodedComponent {
     }
 
     @Override
-    public boolean endsWithHandBack() {
-        return true;
+    public WayBack wayBack() {
+        return WayBack.ends(
+                "Retention per topic, and purges",
+                "All topics are deleted by fileReservedTime, and expired or purged messages that the log still has can be read again.");
     }
 
     @Override

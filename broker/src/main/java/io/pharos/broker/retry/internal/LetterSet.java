@@ -4,6 +4,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.QueueName;
 import java.nio.ByteBuffer;
@@ -81,6 +82,11 @@ public abstract class LetterSet implements EncodedComponent {
     @Override
     public String name() {
         return name;
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.ends("Dropped and singly resent dead letters", "They count as pending again.");
     }
 
     @Override

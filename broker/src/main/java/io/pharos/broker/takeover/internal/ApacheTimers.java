@@ -108,7 +108,7 @@ public final class ApacheTimers {
         }
     }
 
-    private static boolean isPop(MessageRecord timer) {
+    static boolean isPop(MessageRecord timer) {
         String topic = MessageProperties.get(timer.properties(), MessageProperties.REAL_TOPIC);
         return topic != null && topic.startsWith(PopRecord.REVIVE_PREFIX);
     }

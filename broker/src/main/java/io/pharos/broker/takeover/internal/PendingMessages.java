@@ -5,10 +5,8 @@ import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.internal.OfflineStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -51,11 +49,6 @@ final class PendingMessages {
         });
         if (!hasCapacity()) {
             findings.add(Findings.Kind.UNCHECKED, "pending messages after the first " + MAX_TRACKED);
-        }
-        for (String rocksDb : List.of("kvStore", "consumequeue/RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC")) {
-            if (Files.isDirectory(store.root().resolve(rocksDb))) {
-                findings.add(Findings.Kind.UNCHECKED, "RocksDB state of " + rocksDb);
-            }
         }
     }
 

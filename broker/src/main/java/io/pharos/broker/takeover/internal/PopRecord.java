@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +27,9 @@ final class PopRecord {
 
     private String topic = "";
     private String group = "";
+    private String broker = "";
     private long queueId;
+    private long invisibleMillis;
     private long popMillis;
     private long startOffset;
     private long ackOffset;
@@ -52,6 +56,8 @@ final class PopRecord {
         switch (name) {
             case "t" -> topic = String.valueOf(Json.text(value));
             case "c" -> group = String.valueOf(Json.text(value));
+            case "bn" -> broker = Objects.requireNonNullElse(Json.text(value), "");
+            case "it" -> invisibleMillis = Json.number(WHAT, value);
             case "q" -> queueId = Json.number(WHAT, value);
             case "pt" -> popMillis = Json.number(WHAT, value);
             case "so" -> startOffset = Json.number(WHAT, value);
@@ -74,9 +80,33 @@ final class PopRecord {
 
     /** Keys of a checkpoint's messages that were unacknowledged when it was written. */
     Stream<String> delivered() {
+        return deliveredOffsets().mapToObj(this::key);
+    }
+
+    LongStream deliveredOffsets() {
         return IntStream.range(0, Math.min(count, Integer.SIZE))
                 .filter(i -> (ackedBits & (1 << i)) == 0)
-                .mapToObj(i -> key(startOffset + (i < offsetDeltas.size() ? offsetDeltas.get(i) : i)));
+                .mapToLong(i -> startOffset + (i < offsetDeltas.size() ? offsetDeltas.get(i) : i));
+    }
+
+    /** One of a checkpoint's messages. */
+    ApachePops.Pop popAt(long offset) {
+        return new ApachePops.Pop(group, topic, (int) queueId, offset, popMillis + invisibleMillis);
+    }
+
+    /** The body of the acknowledgement of one of a checkpoint's messages. */
+    byte[] acknowledgement(long offset) {
+        return Json.write(json -> {
+            json.writeStartObject();
+            json.writeNumberField("ao", offset);
+            json.writeNumberField("so", startOffset);
+            json.writeStringField("c", group);
+            json.writeStringField("t", topic);
+            json.writeNumberField("q", queueId);
+            json.writeNumberField("pt", popMillis);
+            json.writeStringField("bn", broker);
+            json.writeEndObject();
+        });
     }
 
     /** Keys of an acknowledgement's messages. */
@@ -84,7 +114,7 @@ final class PopRecord {
         return (ackOffsets.isEmpty() ? Stream.of(ackOffset) : ackOffsets.stream()).map(this::key);
     }
 
-    private String key(long offset) {
+    String key(long offset) {
         return topicAndGroup() + "@" + queueId + "@" + popMillis + "@" + offset;
     }
 }

@@ -3,6 +3,7 @@ package io.pharos.broker.takeover.internal;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.store.internal.OfflineStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -20,16 +21,20 @@ public final class TakeoverCheck {
     /**
      * Checks a store. Findings are only logged when the takeover is forced, or Pharos has run on the store before.
      *
+     * @param importsPops whether the broker starts as the master, which takes over the unacknowledged pop messages
      * @throws IOException with the findings and their remedies; the store is unchanged
      */
-    public static void run(Path root, Path commitLog, boolean forced) throws IOException {
+    public static void run(Path root, Path commitLog, boolean forced, boolean importsPops) throws IOException {
         Findings findings = new Findings();
         try {
             ApacheTables tables = new ApacheTables(root.resolve("config"));
             tables.findUnsupportedTopics(findings);
             OfflineStore store = new OfflineStore(root, commitLog);
             findLiteTopics(store, tables, findings);
-            new PendingMessages(store, tables, findings).count();
+            findRocksDbState(root, findings);
+            if (!importsPops) {
+                new PendingMessages(store, tables, findings).count();
+            }
         } catch (IOException | RequestFailed unreadable) {
             findings.add(Findings.Kind.UNCHECKED, String.valueOf(unreadable.getMessage()));
         }
@@ -42,6 +47,14 @@ public final class TakeoverCheck {
         }
         found.forEach(finding -> LOG.warn(
                 "store holds data that only Apache RocketMQ delivers, until fileReservedTime deletes it: {}", finding));
+    }
+
+    private static void findRocksDbState(Path root, Findings findings) {
+        for (String rocksDb : List.of("kvStore", "consumequeue/RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC")) {
+            if (Files.isDirectory(root.resolve(rocksDb))) {
+                findings.add(Findings.Kind.UNCHECKED, "RocksDB state of " + rocksDb);
+            }
+        }
     }
 
     /** Apache RocketMQ may keep their queues in RocksDB, so any parent with messages counts until Pharos has run here. */

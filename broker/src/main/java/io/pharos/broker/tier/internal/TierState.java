@@ -5,6 +5,7 @@ import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.UnknownStateException;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.json.Json;
 import io.pharos.store.internal.tier.Catalog;
 import io.pharos.store.internal.tier.CatalogChange;
@@ -67,6 +68,11 @@ final class TierState implements StateComponent {
     @Override
     public String name() {
         return NAME;
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.resumes("Tiered storage and backups", "Only the local messages can be read.");
     }
 
     @Override

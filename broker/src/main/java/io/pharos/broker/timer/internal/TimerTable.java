@@ -8,6 +8,7 @@ import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
 import io.pharos.broker.state.internal.StateTopic;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
@@ -93,6 +94,13 @@ public final class TimerTable implements StateComponent, Closeable {
     @Override
     public String name() {
         return NAME;
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.resumes(
+                "Timed messages",
+                "The stop hands them over, and Apache RocketMQ 5 delivers them up to a second late. Version 4 has no timers, so use 'pharos drain --handover' for it.");
     }
 
     @Override

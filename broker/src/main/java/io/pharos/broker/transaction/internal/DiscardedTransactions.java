@@ -5,6 +5,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -42,6 +43,11 @@ public final class DiscardedTransactions implements EncodedComponent {
     @Override
     public String name() {
         return "discarded";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.shared("Transactions", "Open ones are checked.");
     }
 
     @Override

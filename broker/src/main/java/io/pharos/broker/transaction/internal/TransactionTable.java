@@ -7,6 +7,7 @@ import io.pharos.broker.state.internal.Decoder;
 import io.pharos.broker.state.internal.EncodedComponent;
 import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.SnapshotFormat;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
@@ -93,6 +94,11 @@ public final class TransactionTable implements EncodedComponent {
     @Override
     public String name() {
         return "transactions";
+    }
+
+    @Override
+    public WayBack wayBack() {
+        return WayBack.shared("Transactions", "Open ones are checked.");
     }
 
     @Override

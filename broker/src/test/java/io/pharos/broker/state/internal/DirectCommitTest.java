@@ -90,6 +90,11 @@ class DirectCommitTest {
         volatile Runnable onSnapshot = () -> {};
 
         @Override
+        public WayBack wayBack() {
+            return WayBack.ends(name(), "It is lost.");
+        }
+
+        @Override
         public String name() {
             return "recorder";
         }

@@ -167,6 +167,11 @@ class GroupLevelTest {
         }
 
         @Override
+        public WayBack wayBack() {
+            return WayBack.ends(name(), "It is lost.");
+        }
+
+        @Override
         public String name() {
             return name;
         }

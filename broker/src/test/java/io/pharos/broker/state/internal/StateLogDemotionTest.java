@@ -59,6 +59,11 @@ class StateLogDemotionTest {
         }
 
         @Override
+        public WayBack wayBack() {
+            return WayBack.ends(name(), "It is lost.");
+        }
+
+        @Override
         public String name() {
             return "recorder";
         }

@@ -26,6 +26,7 @@ public record GetGroupLag(
     public static final RequestSpec<GetGroupLag> SPEC = HeaderMapper.spec(31_250, "GET_GROUP_LAG", GetGroupLag.class);
 
     private static final String POP_CONSUMERS = "hasPopConsumers";
+    private static final String POPPED_LAST = "poppedLast";
     private static final String AGE = "ageMillis";
 
     /** Whether the unconsumed messages of a queue are part of the group's lag. */
@@ -60,8 +61,9 @@ public record GetGroupLag(
     }
 
     /** The header of a response. It reports whether pop consumers that are not members are connected. */
-    public static ExtFields header(boolean hasPopConsumers, long ageMillis) {
+    public static ExtFields header(boolean hasPopConsumers, long ageMillis, boolean poppedLast) {
         return ExtFields.builder()
+                .put(POPPED_LAST, poppedLast ? "true" : null)
                 .put(POP_CONSUMERS, hasPopConsumers)
                 .put(AGE, ageMillis < 0 ? null : Long.toString(ageMillis))
                 .build();
@@ -75,6 +77,11 @@ public record GetGroupLag(
     /** Reads a {@link #header}; false for any other response. */
     public static boolean hasPopConsumers(ExtFields response) {
         return Boolean.parseBoolean(response.get(POP_CONSUMERS));
+    }
+
+    /** Whether the group has last read the request's topic by pop; false before Pharos 1.4. */
+    public static boolean poppedLast(ExtFields response) {
+        return Boolean.parseBoolean(response.get(POPPED_LAST));
     }
 
     public static byte[] encode(List<Queue> queues) {

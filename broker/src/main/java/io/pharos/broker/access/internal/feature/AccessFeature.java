@@ -87,6 +87,9 @@ public final class AccessFeature implements Feature {
     public void contribute(Contributions broker) {
         access.extensionPoints().forEach(broker::extensionPoint);
         broker.state(users.component());
+        broker.wayBack(users.component()
+                .wayBack()
+                .statedIf(() -> AccessKeys.authenticates(context.config().get())));
         Stream<RequestDescriptor<?>> changes = Stream.<RequestSpec<?>>of(
                         UserRequest.CREATE,
                         UserRequest.UPDATE,
@@ -140,7 +143,7 @@ public final class AccessFeature implements Feature {
 
     private void warnOfApacheUsers() {
         Path directory = context.config().get().configFolder().resolve("users");
-        if (Files.isDirectory(directory)) {
+        if (storage.isFromApache() && Files.isDirectory(directory)) {
             LOG.warn(
                     "the users of Apache RocketMQ are not read from its store, copy them with 'pharos acl import' directory=[{}]",
                     directory);

@@ -14,10 +14,12 @@ import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.retention.internal.PendingChanges;
 import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.internal.catalog.FetchCatalog;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.RepeatRemovals;
 import io.pharos.protocol.internal.catalog.ResolveConflict;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.remoting.Handler;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +46,15 @@ public final class CatalogFeature implements Feature, MasterService {
     public void contribute(Contributions broker) {
         Executor lookups = broker.pool(Pool.LOOKUPS);
         broker.state(catalog.component());
+        broker.wayBack(catalog.component()
+                .wayBack()
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> WayBack.phrase(
+                                "changes that the group has missed: ", catalog.problems(), "; see 'pharos doctor'")));
+        broker.wayBack(WayBack.resumes(
+                "The store's identity (`store-id`, `store-runs`, `last-cluster`, `served-names`), and the name servers' roster and notes (`PHAROS_STAMPS`)",
+                "They are ignored, so nothing refuses a copy of the store."));
         broker.requests(
                         RequestDescriptor.replica(FetchCatalog.SPEC, Action.GET).withoutRateLimit(),
                         RequestDescriptor.operator(RepeatRemovals.SPEC, Action.DELETE)

@@ -18,6 +18,7 @@ import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.role.internal.MasterService;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.timer.internal.Timers;
 import io.pharos.broker.topic.Topics;
@@ -111,6 +112,8 @@ public final class DedupFeature implements Feature, MasterService {
     @Override
     public void contribute(Contributions broker) {
         broker.state(ids);
+        broker.wayBack(ids.wayBack()
+                .naming(() -> WayBack.names(topics.all(), topic -> Deduplication.windowOf(topic) > 0)));
         // A new replica rebuilds its index from its local log.
         storage.store().localTier().keepLocal(this::longestWindow);
         broker.sendStage(new DedupStage(deduplicator, timers, recovered));

@@ -31,6 +31,7 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Authorization;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.topic.Topics;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupConfig;
@@ -132,6 +133,12 @@ public final class FrontEndFeature implements Feature, BrokerCore {
 
     @Override
     public void contribute(Contributions broker) {
+        broker.wayBack(WayBack.ends("The gRPC API", "Its clients need Apache RocketMQ's proxy.")
+                .statedIf(() -> config.get().get(BrokerKeys.GRPC_SERVER_PORT) >= 0));
+        broker.wayBack(WayBack.ends(
+                        "The HTTP API and its receipts",
+                        "There is none, so its clients fail for this group. Their groups and offsets stay.")
+                .statedIf(() -> config.get().get(BrokerKeys.HTTP_SERVER_PORT) >= 0));
         broker.requests(replica(ForwardRequest.SPEC, Action.UPDATE))
                 .onEventLoop(
                         ForwardRequest.SPEC,

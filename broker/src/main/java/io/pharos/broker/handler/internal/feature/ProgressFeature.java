@@ -182,7 +182,10 @@ public final class ProgressFeature implements Feature {
                 .flatMap(name -> lag().of(request.group(), name).stream())
                 .toList();
         return Reply.ok(
-                GetGroupLag.header(hasPopConsumers, offsetsFeature.ages(clock).oldestMillis(all)),
+                GetGroupLag.header(
+                        hasPopConsumers,
+                        offsetsFeature.ages(clock).oldestMillis(all),
+                        topic != null && pops.orElse(LagFacts.Pops.NONE).poppedLast(request.group(), topic)),
                 GetGroupLag.encode(all));
     }
 

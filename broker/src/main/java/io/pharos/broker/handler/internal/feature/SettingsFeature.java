@@ -13,9 +13,12 @@ import io.pharos.broker.replica.internal.feature.ReplicationFeature;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.settings.internal.GroupSettings;
 import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.settings.internal.SettingsFile;
 import io.pharos.broker.state.internal.StateLog;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.route.Permission;
 import io.pharos.remoting.RequestTable;
@@ -46,6 +49,19 @@ public final class SettingsFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(shared);
+        SettingsFile file = new SettingsFile(config.store());
+        broker.wayBack(shared.wayBack()
+                .checking(
+                        GetWayBack.Kind.STEP,
+                        () -> WayBack.phrase(
+                                "the run-time settings ", file.isWritable() ? file.missing() : List.of(), ""))
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> WayBack.phrase(
+                                "the run-time settings ",
+                                file.isWritable() ? List.of() : file.missing(),
+                                ", because the broker cannot write to a configuration file; add them to it"))
+                .handingOver(file::write));
         broker.masterService(shared);
         // A slave forwards the keys of the group, and applies those of its machine.
         RequestTable.Builder table = broker.requests(

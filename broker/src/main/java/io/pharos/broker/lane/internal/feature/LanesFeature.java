@@ -4,7 +4,6 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
-import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.GroupCheck;
@@ -26,15 +25,16 @@ import io.pharos.broker.pop.internal.RequestModes;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.GetLanes;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -129,7 +129,13 @@ public final class LanesFeature implements Feature {
                 counts.save();
             }
         });
-        broker.onStop(StopStage.FINISH, this::reportOpenLanes);
+        broker.wayBack(
+                queues.table()
+                        .wayBack()
+                        .checking(
+                                GetWayBack.Kind.WAIT,
+                                () -> WayBack.phrase("lane ", queues.table().unsettledLanes(), " is open"),
+                                "; Apache RocketMQ would not hand its messages back, so run 'pharos go-back' before it takes over"));
     }
 
     private void tick() {
@@ -162,16 +168,6 @@ public final class LanesFeature implements Feature {
             controller.step();
         } finally {
             isStepping.set(false);
-        }
-    }
-
-    /** To Apache RocketMQ, a lane is an ordinary group, which hands nothing back. */
-    private void reportOpenLanes(StopReport report) {
-        List<String> lanes = storage.role().isMaster() ? queues.table().unsettledLanes() : List.of();
-        if (!lanes.isEmpty()) {
-            report.problem(
-                    "lane " + lanes.get(0) + (lanes.size() > 1 ? " and " + (lanes.size() - 1) + " more are" : " is")
-                            + " open; Apache RocketMQ would not hand its messages back, so delete the lanes before it takes over");
         }
     }
 }

@@ -14,7 +14,6 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
-import io.pharos.broker.feature.internal.StopReport;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.lite.internal.LiteAdmin;
@@ -54,6 +53,7 @@ import io.pharos.protocol.internal.lite.LiteQuery;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.lite.NotifyUnsubscribeLite;
 import io.pharos.protocol.internal.lite.ResetLiteOffset;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
@@ -139,6 +139,13 @@ public final class LiteFeature implements Feature, LiteRules {
     @Override
     public void contribute(Contributions broker) {
         broker.state(service.component());
+        broker.wayBack(service.component()
+                .wayBack()
+                .checking(
+                        GetWayBack.Kind.WAIT,
+                        this::findUnconsumed,
+                        " wait for its next start; Apache RocketMQ would not deliver them to lite consumers, so run"
+                                + " 'pharos go-back' or 'pharos drain' before you hand it this store"));
         broker.sendStage(new LiteSends(service, storage.state(), context.memory()));
         broker.extend(LiteReceipts.class, handlers);
         broker.extend(PullExemption.class, this::isBound);
@@ -163,7 +170,7 @@ public final class LiteFeature implements Feature, LiteRules {
         broker.onStop(StopStage.RELEASE, report -> service.releasePolls().join());
         broker.onStop(StopStage.QUIESCE, report -> {
             periodic.forEach(Scheduler.Cancellation::cancel);
-            reportUnconsumed(report);
+
             loop.close();
         });
         broker.onStop(StopStage.PERSIST, report -> service.close());
@@ -255,24 +262,14 @@ public final class LiteFeature implements Feature, LiteRules {
                                 .forEach(group -> all.call((double) group.lag(), topic, group.group()))));
     }
 
-    private void reportUnconsumed(StopReport report) {
-        if (!storage.role().isMaster()) {
-            return;
-        }
-        if (topics.all().values().stream().anyMatch(LiteTopics::isParent)) {
-            storage.catchUp();
-        }
+    private List<String> findUnconsumed() {
         List<String> parents = admin.totals().join().entrySet().stream()
                 .filter(parent -> parent.getValue().unread() > 0
                         || parent.getValue().allGroups().stream().anyMatch(group -> group.lag() > 0))
                 .map(Map.Entry::getKey)
                 .limit(MAX_REPORTED_PARENTS)
                 .toList();
-        if (!parents.isEmpty()) {
-            report.problem("unconsumed messages of the lite topics in " + parents
-                    + " wait for its next start; Apache RocketMQ would"
-                    + " not deliver them to lite consumers, so run 'pharos drain' before you hand it this store");
-        }
+        return parents.isEmpty() ? List.of() : List.of("unconsumed messages of the lite topics in " + parents);
     }
 
     private static RequestDescriptor<PopLiteMessage> describe(RequestSpec<PopLiteMessage> spec) {

@@ -46,6 +46,7 @@ import io.pharos.broker.request.internal.Stage;
 import io.pharos.broker.retention.internal.Expirer;
 import io.pharos.broker.send.Retrying;
 import io.pharos.broker.send.internal.RetryCounter;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
@@ -186,6 +187,14 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     public void contribute(Contributions broker) {
         broker.state(service.component());
         broker.state(modes);
+        broker.wayBack(WayBack.resumes(
+                        "Groups with order per key",
+                        "A key's messages are delivered at the same time, unless the group is also ordered.")
+                .naming(() ->
+                        WayBack.names(groups.all(), group -> PopMode.of(group).hasKeys())));
+        broker.wayBack(WayBack.resumes("Groups that broadcast by pop", "Their consumers share the messages.")
+                .naming(() ->
+                        WayBack.names(groups.all(), group -> PopMode.of(group).broadcast())));
         broker.masterService(service);
 
         enterRequests(broker);

@@ -123,6 +123,7 @@ public final class QuotaFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         table.components().forEach(broker::state);
+        broker.wayBack(creators.wayBack().statedIf(() -> table.size() > 0));
         broker.state(creators);
         new QuotaHandlers(table, groupReads)
                 .enter(

@@ -32,12 +32,14 @@ import io.pharos.broker.replication.internal.SlaveReads;
 import io.pharos.broker.replication.internal.SnapshotExport;
 import io.pharos.broker.replication.internal.SnapshotImport;
 import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.broker.GetBrokerHaStatus;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.frame.SerializeType;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.FetchLog;
@@ -202,6 +204,13 @@ public final class ReplicationFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         enterRequests(broker);
+        broker.wayBack(WayBack.resumes("Automatic failover", "Apache RocketMQ cannot use Pharos's controllers.")
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> mode instanceof FixedRole
+                                ? List.of()
+                                : List.of("the pending messages of an elected master; stop its slaves and restart it"
+                                        + " without enableControllerMode, or use 'pharos drain --handover'")));
         mode.contribute(broker);
         // After the role's stage, so that only sends that this broker serves itself are refused.
         mirror.contribute(broker);

@@ -18,10 +18,13 @@ import io.pharos.broker.retention.internal.Purger;
 import io.pharos.broker.retention.internal.RetentionChanges;
 import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.broker.retention.internal.RetentionTable;
+import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.TopicCheck;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.store.QueueName;
 import io.pharos.store.internal.queue.QueueKey;
 import java.time.Duration;
@@ -44,6 +47,7 @@ public final class RetentionFeature implements Feature {
     private static final int MAX_LOGGED_TOPICS = 20;
 
     private final StorageFeature storage;
+    private final LiveConfig config;
     private final Topics topics;
     private final RetentionTable table = new RetentionTable();
     private final MemoryAccount memory;
@@ -56,6 +60,7 @@ public final class RetentionFeature implements Feature {
 
     /** Creates the feature, which closes {@code thread} when the broker stops. */
     public RetentionFeature(FeatureContext context, StorageFeature storage, Topics topics, EventLoop thread) {
+        config = context.config();
         this.thread = thread;
         this.storage = storage;
         this.topics = topics;
@@ -108,6 +113,20 @@ public final class RetentionFeature implements Feature {
         broker.extensionPoint(clockChecks);
         broker.extensionPoint(pending);
         broker.state(table);
+        broker.wayBack(table.wayBack()
+                .naming(() -> WayBack.names(topics.all(), topic -> table.has(topic.name())))
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> WayBack.phrase(
+                                "the older messages of the topics ",
+                                WayBack.names(
+                                        topics.all(),
+                                        topic -> retentionMillis(topic.name())
+                                                > config.live()
+                                                        .retention()
+                                                        .keep()
+                                                        .toMillis()),
+                                ", whose retention exceeds fileReservedTime; raise that with 'pharos config set'")));
         broker.onConfigure(this::holdClockJumps);
         broker.masterService(expirer);
         broker.job(expirer.job());

@@ -2,21 +2,27 @@ package io.pharos.broker.retry.internal.feature;
 
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
-import io.pharos.broker.feature.internal.StopReport;
-import io.pharos.broker.feature.internal.StopStage;
+import io.pharos.broker.group.Groups;
 import io.pharos.broker.pop.internal.PopListener;
+import io.pharos.broker.retry.internal.ApacheRetries;
 import io.pharos.broker.retry.internal.GroupQueues;
 import io.pharos.broker.retry.internal.RetryMover;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
-import java.util.List;
+import io.pharos.broker.timer.internal.ApacheDestination;
+import io.pharos.broker.timer.internal.Timers;
+import io.pharos.protocol.internal.migration.GetWayBack;
+import io.pharos.protocol.internal.pop.ListPopRetries;
+import java.util.stream.Collectors;
 
 /** Brings a group's retries to its consumers, whether they pull or pop. */
 public final class RetriesFeature implements Feature {
-    private final StorageFeature storage;
     private final RetryMover mover;
+    private final ApacheRetries apache;
 
-    public RetriesFeature(RetryMover.Sources sources, StorageFeature storage, GroupQueues queues) {
-        this.storage = storage;
+    public RetriesFeature(
+            RetryMover.Sources sources, StorageFeature storage, GroupQueues queues, Groups groups, Timers timers) {
+        apache = new ApacheRetries(sources, groups, timers);
         mover = new RetryMover(sources, storage.scheduler());
         queues.onRetriesRead(mover::pulling);
     }
@@ -26,16 +32,29 @@ public final class RetriesFeature implements Feature {
         broker.masterService(mover);
         broker.job(mover.job());
         broker.extend(PopListener.class, mover);
-        broker.onStop(StopStage.FINISH, this::reportPopRetries);
-    }
-
-    /** By default, Apache RocketMQ does not read the topics that these retries are in. */
-    private void reportPopRetries(StopReport report) {
-        List<String> topics = storage.role().isMaster() ? mover.pendingPopRetryTopics() : List.of();
-        if (!topics.isEmpty()) {
-            report.problem("retries in " + topics.get(0)
-                    + (topics.size() > 1 ? " and " + (topics.size() - 1) + " more topics" : "")
-                    + " wait for its next start; Apache RocketMQ delivers them only with enableRetryTopicV2=true");
-        }
+        broker.extend(ApacheDestination.class, apache);
+        broker.wayBack(WayBack.shared(
+                        "Retries of pop, gRPC and HTTP consumers",
+                        "The stop hands them over with their due times, for `%RETRY%GROUP_TOPIC`. Those of a group with order repeat at once.")
+                .checking(
+                        GetWayBack.Kind.STEP,
+                        () -> WayBack.phrase("retries in ", mover.pendingPopRetryTopics(), ""),
+                        " wait for its next start; Apache RocketMQ delivers them only with enableRetryTopicV2=true, or after 'pharos go-back'")
+                .checking(
+                        GetWayBack.Kind.STEP,
+                        () -> WayBack.phrase(
+                                "the waiting retries of the groups ",
+                                apache.movable().stream()
+                                        .map(ListPopRetries.Retry::group)
+                                        .collect(Collectors.toSet()),
+                                ""))
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> WayBack.phrase(
+                                "retries of the groups ",
+                                apache.groupsWithUnreadableRetries(),
+                                ", which no pop would read; let their consumers finish them"))
+                .handingOver(apache::handOver)
+                .takingOver(apache::takeOver));
     }
 }

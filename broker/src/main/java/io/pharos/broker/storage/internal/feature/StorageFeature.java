@@ -21,6 +21,7 @@ import io.pharos.broker.schedule.internal.WorkLoop;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.storage.internal.StoreRestore;
+import io.pharos.broker.takeover.internal.LastServer;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -59,6 +60,8 @@ public final class StorageFeature implements Feature {
     private final StateLog state;
     private final Role role = new Role();
     private final WorkLoop scheduler;
+    private final LastServer lastServer;
+    private final boolean isFromApache;
     private @Nullable CompletableFuture<Void> allApplied;
 
     /**
@@ -85,7 +88,16 @@ public final class StorageFeature implements Feature {
         TakeoverCheck.run(
                 start.place(BrokerKeys.STORE_PATH_ROOT_DIR),
                 start.place(BrokerKeys.STORE_PATH_COMMIT_LOG),
-                start.get(BrokerKeys.FORCE_STORE_TAKEOVER));
+                start.get(BrokerKeys.FORCE_STORE_TAKEOVER),
+                !start.get(ReplicationKeys.CONTROLLER_MODE)
+                        && !start.get(BrokerKeys.BROKER_ROLE).equals("SLAVE"));
+        lastServer = new LastServer(start.place(BrokerKeys.STORE_PATH_ROOT_DIR));
+        isFromApache = lastServer.starting();
+        if (isFromApache) {
+            // Apache RocketMQ writes its run-time updates into the configuration file.
+            config.store().adopt("", earlier -> true);
+            start = config.get();
+        }
         loadZstandard(start);
         restore.prepareLog(StoreSetup.of(start), clock);
         store = openStore(start, config.live(), arrivals, clock);
@@ -136,7 +148,7 @@ public final class StorageFeature implements Feature {
         broker.onRecover(() -> {
             // Last, so that scheduled work starts after the services that it calls.
             role.register(scheduler);
-            state.start();
+            state.start(isFromApache);
             restore.install(store, state);
         });
         broker.job(state.snapshots().job());
@@ -148,6 +160,7 @@ public final class StorageFeature implements Feature {
                 report.problem("the final flush failed or timed out, recovery runs at the next startup");
             }
         });
+        broker.onStop(StopStage.CLOSE, report -> lastServer.stopped());
     }
 
     private CompletionStage<Reply> refuseOnSlave(
@@ -219,6 +232,17 @@ public final class StorageFeature implements Feature {
     public List<String> failingJobs() {
         return Stream.concat(store.failingJobs().stream(), scheduler.failingJobs().stream())
                 .toList();
+    }
+
+    /** Whether Apache RocketMQ had the store before this start. */
+    public boolean isFromApache() {
+        return isFromApache;
+    }
+
+    /** Ends the takeover of such a store. */
+    public void takenOver() throws IOException {
+        state.snapshots().write();
+        lastServer.takenOver();
     }
 
     public MessageStore store() {

@@ -13,6 +13,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.broker.retention.internal.ClockCheck;
 import io.pharos.broker.retention.internal.feature.RetentionFeature;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.BackupSettings;
 import io.pharos.broker.tier.internal.Site;
@@ -20,6 +21,7 @@ import io.pharos.broker.tier.internal.Tier;
 import io.pharos.broker.tier.internal.TierSettings;
 import io.pharos.broker.tier.internal.TierStatus;
 import io.pharos.broker.tier.internal.TierVerification;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.store.internal.object.ObjectStore;
 import io.pharos.store.internal.object.ObjectStores;
 import io.pharos.store.internal.tier.TierPools;
@@ -100,6 +102,15 @@ public final class TierFeature implements Feature {
         broker.extend(ClockCheck.class, tier::isClockConfirmed);
         broker.extensionPoint(tier.standbys());
         broker.state(tier.state());
+        broker.wayBack(tier.state()
+                .wayBack()
+                .statedIf(() -> configured)
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> WayBack.phrase(
+                                "the messages of the topics ",
+                                tierOnlyMessages().keySet(),
+                                " that are only in tiered storage; let them expire, or consume them and add --force")));
         broker.masterService(tier);
         broker.onRecover(tier::resumeLostQueues);
         broker.onStart(() -> {

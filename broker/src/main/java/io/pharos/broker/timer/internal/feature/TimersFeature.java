@@ -8,6 +8,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.Contributions;
+import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
@@ -19,7 +20,9 @@ import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.ServicePermission;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.takeover.internal.ApacheTimers;
+import io.pharos.broker.timer.internal.ApacheDestination;
 import io.pharos.broker.timer.internal.TimerDelivery;
+import io.pharos.broker.timer.internal.TimerHandBack;
 import io.pharos.broker.timer.internal.TimerHandlers;
 import io.pharos.broker.timer.internal.TimerSettings;
 import io.pharos.broker.timer.internal.TimerTable;
@@ -30,6 +33,7 @@ import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.RemoveTimers;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.route.Permission;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
@@ -37,6 +41,7 @@ import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +61,7 @@ public final class TimersFeature implements Feature {
     private final TimerTable pending;
     private final Timers timers;
     private final TimerDelivery delivery;
+    private final ExtensionPoint<ApacheDestination> destinations = new ExtensionPoint<>(ApacheDestination.class);
     private volatile TimerSettings settings;
 
     public TimersFeature(
@@ -91,6 +97,7 @@ public final class TimersFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(pending);
+        declareWayBack(broker);
         pending.jobs().forEach(broker::job);
         broker.sendStage(new TimerStage(timers, storage.store().settings().delays(), metrics, clock));
         broker.sendStage(
@@ -131,20 +138,41 @@ public final class TimersFeature implements Feature {
         return timers;
     }
 
-    /** Leaves the store ready for Apache RocketMQ, or says what only Pharos can deliver. */
-    private void finish(StopReport report) {
-        if (!storage.role().isMaster()) {
-            return;
-        }
-        storage.storeFinalProgress("timers", () -> {
-            if (pending.size() == 0) {
-                ApacheTimers.retire(storage.store(), clock.wallMillis());
+    private void declareWayBack(Contributions broker) {
+        TimerHandBack handBack = new TimerHandBack(storage.store(), storage.state(), pending, timers);
+        broker.extensionPoint(destinations);
+        broker.wayBack(pending.wayBack()
+                .checking(
+                        GetWayBack.Kind.STEP,
+                        () -> pending.size() == 0 ? List.of() : List.of(pending.size() + " timed messages"),
+                        " wait for its next start; Apache RocketMQ cannot deliver them, so run 'pharos go-back' or"
+                                + " 'pharos drain --handover' before you hand it this store")
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> settings.enabled() || pending.size() == 0
+                                ? List.of()
+                                : List.of("the timed messages; set timerWheelEnable=true"))
+                .naming(() -> pending.countByTopic().keySet())
+                .handingOver(() -> {
+                    ApacheTimers.retire(storage.store(), clock.wallMillis());
+                    handBack.run(destinations.orElse((topic, record) -> topic));
+                }));
+        broker.onRecover(() -> {
+            if (storage.isFromApache()) {
+                handBack.reload();
+                storage.state().snapshots().touch(pending);
             }
         });
-        if (pending.size() > 0) {
-            report.problem(
-                    pending.size() + " timed messages wait for its next start; Apache RocketMQ cannot deliver them,"
-                            + " so run 'pharos drain --handover' before you hand it this store");
+    }
+
+    /** Without pending timers, every stop leaves the store ready for Apache RocketMQ. */
+    private void finish(StopReport report) {
+        if (storage.role().isMaster()) {
+            storage.storeFinalProgress("timers", () -> {
+                if (pending.size() == 0) {
+                    ApacheTimers.retire(storage.store(), clock.wallMillis());
+                }
+            });
         }
     }
 
