@@ -203,16 +203,16 @@ class MessageTraceTest {
                 .map(body -> producer.send(Message.of(topic, body)).messageId())
                 .toList();
         CompletableFuture<Void> finish = new CompletableFuture<>();
-        try (var consumer = client.consumer("inline")
+        var consumer = client.consumer("inline")
                 .subscribe(topic)
                 .startFrom(StartPosition.EARLIEST)
-                .listenInOrder(message -> finish.join())) {
-            try {
-                awaitTrace(topic, ids.get(1), "is consumed in order, so it waits for message " + ids.get(0));
-                assertThat(trace(topic, ids.get(0))).doesNotContain("waits for message");
-            } finally {
-                finish.complete(null);
-            }
+                .listenInOrder(message -> finish.join());
+        try {
+            awaitTrace(topic, ids.get(1), "is consumed in order, so it waits for message " + ids.get(0));
+            assertThat(trace(topic, ids.get(0))).doesNotContain("waits for message");
+        } finally {
+            finish.complete(null);
+            consumer.close();
         }
     }
 
