@@ -231,21 +231,7 @@ final class BrokerFeatures {
                 traces));
         features.add(new StartsFeature(
                 context, state.offsets.table(), state.topics, consumers.clients.registry(), frontEnds.cluster()));
-        var popThreads =
-                new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
-        var pops = features.add(new PopFeature(
-                context,
-                storage,
-                state.topics,
-                state.groups,
-                state.offsets.table(),
-                consumers.clients,
-                consumers.polls,
-                consumers.pull,
-                sends.send.retrying(),
-                state.stats,
-                frontEnds.cluster(),
-                popThreads));
+        PopFeature pops = addPops(state, consumers, sends, frontEnds);
         addRetriesAndRepairs(state, consumers, sends.send.retrying(), pops);
         var lite = features.add(new LiteFeature(
                 context,
@@ -278,6 +264,25 @@ final class BrokerFeatures {
                         context.clock()),
                 traces));
         return new Pops(frontEnds, lite.progress(), pops.service().unfinishedKeys());
+    }
+
+    private PopFeature addPops(State state, Consumers consumers, Sends sends, FrontEndFeature frontEnds)
+            throws IOException {
+        var popThreads =
+                new PopFeature.Threads(threads.popping(), threads.reading(), threads.lookups(), threads.creating());
+        return features.add(new PopFeature(
+                context,
+                storage,
+                state.topics,
+                state.groups,
+                state.offsets.table(),
+                consumers.clients,
+                consumers.polls,
+                consumers.pull,
+                sends.send.retrying(),
+                state.stats,
+                frontEnds.cluster(),
+                popThreads));
     }
 
     private void addActivity(State state, Consumers consumers, LiteFeature lite) {

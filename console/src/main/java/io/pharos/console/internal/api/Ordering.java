@@ -28,7 +28,7 @@ final class Ordering<T> {
 
     /** Keeps the order in which the items are given. */
     Ordering<T> asGiven(String name) {
-        return by(name, (first, second) -> 0);
+        return byNumber(name, item -> 0);
     }
 
     private Ordering<T> by(String name, Comparator<T> order) {
