@@ -149,6 +149,26 @@ class WayBackTest {
         }
     }
 
+    /** The stored forms of 1.4. The second file is left by a crash during a takeover. */
+    @Test
+    void markersOfAnEarlierRunAreRead() throws Exception {
+        try (DeferredRig rig = new DeferredRig(folder)) {
+            update(rig, "maxMessageSize=2000000");
+            rig.restart(() -> {
+                assertThat(folder.resolve("lock")).content().matches("pharos( checkpoint\\.gen-\\d+)+");
+                return Files.createFile(folder.resolve("going-back"));
+            });
+            assertThat(report(rig).prepared()).isTrue();
+            assertThat(config(rig)).contains("maxMessageSize=2000000");
+
+            rig.restart(() -> Files.createFile(folder.resolve("from-apache")));
+
+            assertThat(report(rig).prepared()).isFalse();
+            assertThat(config(rig)).doesNotContain("maxMessageSize=2000000");
+            assertThat(folder.resolve("from-apache")).doesNotExist();
+        }
+    }
+
     /** Pharos 1.3 leaves the lock file as it finds it. */
     @ParameterizedTest
     @ValueSource(strings = {"lock", "lockos checkpoint.gen-0"})
