@@ -17,9 +17,9 @@ public record LagAges(Queues storeQueues, LongSupplier oldestLocalMillis, Clock 
 
     /** Whether a pass over all groups may measure a topic. After a start, each pass opens queues for a limited time. */
     public boolean mayMeasure(TopicConfig topic, long passBeganNanos) {
-        return clock.monotonicNanos() - passBeganNanos < OPEN_QUEUES_NANOS
-                || IntStream.range(0, topic.readQueues())
-                        .noneMatch(queueId -> storeQueues.isUnopened(topic.name(), queueId));
+        return IntStream.range(0, topic.readQueues())
+                        .noneMatch(queueId -> storeQueues.isUnopened(topic.name(), queueId))
+                || clock.monotonicNanos() - passBeganNanos < OPEN_QUEUES_NANOS;
     }
 
     /** -1 if nothing is owed. Does not use tiered storage. */
