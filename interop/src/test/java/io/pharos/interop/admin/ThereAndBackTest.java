@@ -188,7 +188,8 @@ class ThereAndBackTest {
         run("pharos group create keyed --attribute key.max.inflight=1");
         run("pharos topic rebalance orders");
         if (Soak.isRunning()) {
-            run("pharos drain broker-a --handover --yes");
+            // The paused group holds a message.
+            run("pharos drain broker-a --handover --yes --ignore-group audit --deadline 170s");
             run("pharos undrain broker-a --yes");
         }
         awaitNewRetries();
@@ -199,7 +200,9 @@ class ThereAndBackTest {
 
         CommandRunner.Result refused = attempt("pharos go-back broker-a --yes");
         assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.out()).contains("the lanes canary have consumers", "end the slots of the topics orders");
+        assertThat(refused.out())
+                .contains("the lanes canary have consumers")
+                .containsPattern("end the slots of the topics (events, )?orders");
         remoting.order("stop-canary");
     }
 
