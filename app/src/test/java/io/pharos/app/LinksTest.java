@@ -45,7 +45,9 @@ class LinksTest {
     void guaranteesNameTestsThatRunOnEveryChange() throws IOException {
         List<Path> sources = new ArrayList<>();
         try (Stream<Path> modules = Files.list(HOME)) {
-            for (Path tests : modules.map(module -> module.resolve("src/test/java")).filter(Files::exists).toList()) {
+            for (Path tests : modules.map(module -> module.resolve("src/test/java"))
+                    .filter(Files::exists)
+                    .toList()) {
                 try (Stream<Path> files = Files.walk(tests)) {
                     files.forEach(sources::add);
                 }
@@ -57,9 +59,11 @@ class LinksTest {
                 .map(test -> test.group(1) + ".java")
                 .toList();
 
-        assertThat(named).isNotEmpty().allSatisfy(name -> assertThat(sources.stream().filter(file -> file.endsWith(name)))
-                .as(name)
-                .anySatisfy(file -> assertThat(Files.readAllLines(file)).doesNotContain("@Tag(Tags.SOAK)")));
+        assertThat(named)
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(sources.stream().filter(file -> file.endsWith(name)))
+                        .as(name)
+                        .anySatisfy(file -> assertThat(Files.readAllLines(file)).doesNotContain("@Tag(Tags.SOAK)")));
     }
 
     /** Derives the anchor of a heading as code hosting sites do. */
