@@ -19,6 +19,8 @@ import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replica.internal.feature.ReplicationFeature;
 import io.pharos.broker.replication.internal.Promotion;
 import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.stats.Statistics;
+import io.pharos.broker.stats.internal.feature.StatisticsFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.PendingRestore;
 import io.pharos.remoting.LogLimiter;
@@ -30,6 +32,7 @@ import io.pharos.server.access.Planes;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
 import io.pharos.server.tls.internal.CertificateExpiry;
+import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +65,7 @@ public final class Broker implements AutoCloseable {
     private final Assembly features;
     private final RemotingServer server;
     private final @Nullable HttpEndpoint exporter;
-    private final SlaveWarmUp warmUp;
+    private final WarmUp warmUp;
 
     /** Completes with {@link #server}, for tasks that may arise while the server starts. */
     private final CompletableFuture<RemotingServer> listening = new CompletableFuture<>();
@@ -126,8 +129,17 @@ public final class Broker implements AutoCloseable {
         features.start();
         exporter = threads.startExporter(config.get());
         threads.vitals().serving(readiness(storage), List.of(new Pulse("an event loop", server::turn, PULSE_TIMEOUT)));
-        warmUp = new SlaveWarmUp(
-                threads.timer(), this::wantsWarmUp, storage.store()::logEnd, new ScratchBroker(config.get(), clock));
+        warmUp = startWarmUp(storage.store());
+    }
+
+    private WarmUp startWarmUp(MessageStore store) {
+        WarmUp started = new WarmUp(
+                threads.timer(), this::wantsWarmUp, store::logEnd, new ScratchBroker(config.get(), threads.clock()));
+        if (config.get().get(ReplicationKeys.START_WARM_UP)) {
+            Statistics statistics = features.feature(StatisticsFeature.class).statistics();
+            started.brokerStarted(store.logEnd() - store.logStart(), statistics::messagesServed);
+        }
+        return started;
     }
 
     /** Only a controller promotes a slave without a restart. */

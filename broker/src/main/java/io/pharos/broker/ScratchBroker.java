@@ -2,13 +2,12 @@ package io.pharos.broker;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.warmup.internal.ScratchLoad;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -23,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A second broker in this JVM, which serves a {@link ScratchLoad} on loopback. It has no name server and no metrics. */
-final class ScratchBroker implements SlaveWarmUp.Work {
+final class ScratchBroker implements WarmUp.Work {
     private static final Logger LOG = LoggerFactory.getLogger(ScratchBroker.class);
     private static final String NAME = "warm-up";
     private static final long MIN_FREE_DISK_BYTES = 4L << 30;
@@ -41,42 +40,47 @@ final class ScratchBroker implements SlaveWarmUp.Work {
     }
 
     @Override
-    public void run(BooleanSupplier continues) throws IOException {
+    public void run(WarmUp.Load load, BooleanSupplier continues) throws IOException {
         Runtime jvm = Runtime.getRuntime();
         if (jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2
                 || Files.getFileStore(real.configFolder()).getUsableSpace() < MIN_FREE_DISK_BYTES) {
             throw new IOException("it needs half of the heap, and 4 GiB on the disk");
         }
-        serve(continues);
+        serve(load, continues);
     }
 
     /** Runs the load, whatever room there is. */
-    void serve(BooleanSupplier continues) throws IOException {
+    void serve(WarmUp.Load load, BooleanSupplier continues) throws IOException {
         String secret = real.get(ServerKeys.AUTHENTICATION) ? UUID.randomUUID().toString() : null;
-        BrokerConfig config = config(secret);
-        try (Broker broker = Broker.start(config, BrokerThreads.start(config, clock), List.of());
-                ScratchLoad load = new ScratchLoad(
-                        broker.address(), secret == null ? null : new Credential(NAME, secret), clock)) {
-            load.run(continues);
+        try {
+            if (load == WarmUp.Load.TRAFFIC) {
+                startAndRun(ScratchLoad::traffic, secret, continues);
+            } else {
+                startAndRun(ScratchLoad::storeBacklog, secret, continues);
+                startAndRun(ScratchLoad::drainBacklog, secret, continues);
+            }
         } finally {
             removeFiles();
         }
     }
 
-    private BrokerConfig config(@Nullable String secret) throws IOException {
-        Map<String, String> flags = new HashMap<>(Map.of(
-                "brokerName", NAME,
-                "storePathRootDir", directory.toString(),
-                "bindAddress", "127.0.0.1",
-                "brokerIP1", "127.0.0.1",
-                "metricsPort", "-1",
-                "mappedFileSizeCommitLog", "33554432",
-                "mappedFileSizeConsumeQueue", "200000",
-                "maxHashSlotNum", "10000",
-                "maxIndexNum", "200000"));
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            flags.put("listenPort", Integer.toString(probe.getLocalPort()));
+    private interface Step {
+        void run(ScratchLoad load) throws IOException;
+    }
+
+    private void startAndRun(Step step, @Nullable String secret, BooleanSupplier continues) throws IOException {
+        if (continues.getAsBoolean()) {
+            BrokerConfig config = config(secret);
+            Credential user = secret == null ? null : new Credential(NAME, secret);
+            try (Broker broker = Broker.start(config, BrokerThreads.start(config, clock), List.of());
+                    ScratchLoad load = new ScratchLoad(broker.port(), user, clock, continues)) {
+                step.run(load);
+            }
         }
+    }
+
+    private BrokerConfig config(@Nullable String secret) throws IOException {
+        Map<String, String> flags = new HashMap<>(ScratchLoad.brokerSettings(directory));
         if (secret != null) {
             flags.put("authenticationEnabled", "true");
             flags.put("authorizationEnabled", "true");

@@ -207,6 +207,11 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         return failures;
     }
 
+    /** The messages that were stored or delivered since startup. */
+    public long messagesServed() {
+        return brokerPut.sum() + brokerGet.sum();
+    }
+
     /** The broker-wide throughput. */
     public Throughput throughput() {
         return throughput;

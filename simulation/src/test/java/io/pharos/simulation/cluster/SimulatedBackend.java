@@ -56,6 +56,7 @@ public final class SimulatedBackend implements Backend {
                 "maxHashSlotNum=1000",
                 "maxIndexNum=40000",
                 // Warming up only serves the JIT compiler.
-                "slaveWarmUpEnable=false");
+                "slaveWarmUpEnable=false",
+                "startWarmUpEnable=false");
     }
 }

@@ -52,6 +52,11 @@ public final class ReplicationKeys {
             true,
             Use.LIVE,
             "A slave of a busy group under a controller runs a master's code once on a scratch store.");
+    public static final ConfigKey<Boolean> START_WARM_UP = flag(
+            "startWarmUpEnable",
+            true,
+            Use.START,
+            "A broker that starts with 64 MiB of messages runs the code for reads on a scratch store, until it is busy.");
     public static final ConfigKey<String> HA_ALLOW = text(
             "haAllow",
             "",
@@ -140,6 +145,7 @@ public final class ReplicationKeys {
             HA_LISTEN_PORT,
             HA_MASTER_ADDRESS,
             WARM_UP,
+            START_WARM_UP,
             HA_ALLOW,
             MAX_GAP,
             HA_TIMEOUT,

@@ -12,22 +12,30 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-class SlaveWarmUpTest {
-    private static final long BUSY = SlaveWarmUp.BUSY_BYTES_PER_PERIOD;
+class WarmUpTest {
+    private static final long BUSY = WarmUp.BUSY_BYTES_PER_PERIOD;
 
     private final ManualScheduler timer = new ManualScheduler(new ManualClock());
     private final List<BooleanSupplier> runs = new CopyOnWriteArrayList<>();
     private volatile boolean isSlave = true;
     private long logEnd;
-    private final SlaveWarmUp warmUp = new SlaveWarmUp(timer, () -> isSlave, () -> logEnd, runs::add);
+    private volatile long messagesServed;
+    private final List<WarmUp.Load> loads = new CopyOnWriteArrayList<>();
+    private final Semaphore mayEnd = new Semaphore(2);
+    private final WarmUp warmUp = new WarmUp(timer, () -> isSlave, () -> logEnd, (load, continues) -> {
+        loads.add(load);
+        runs.add(continues);
+        mayEnd.acquireUninterruptibly();
+    });
 
     @AfterEach
     void close() {
@@ -37,7 +45,7 @@ class SlaveWarmUpTest {
     private void replicate(long... bytesInEachPeriod) {
         for (long bytes : bytesInEachPeriod) {
             logEnd += bytes;
-            timer.advance(SlaveWarmUp.PERIOD);
+            timer.advance(WarmUp.PERIOD);
         }
     }
 
@@ -60,12 +68,50 @@ class SlaveWarmUpTest {
         isSlave = false;
         assertThat(runs.get(0).getAsBoolean()).isFalse();
         warmUp.close();
-        assertThat(runs).hasSize(1);
+        assertThat(loads).containsExactly(WarmUp.Load.TRAFFIC);
+    }
+
+    @Test
+    void brokerWithFewMessagesStartsNone() {
+        warmUp.brokerStarted(WarmUp.BACKLOG_BYTES - 1, () -> 0);
+        warmUp.close();
+
+        assertThat(runs).isEmpty();
+    }
+
+    @Test
+    void brokerWithABacklogWarmsUpUntilItsClientsKeepItBusy() {
+        warmUp.brokerStarted(WarmUp.BACKLOG_BYTES, () -> messagesServed);
+        await().until(() -> !runs.isEmpty());
+        assertThat(loads).containsExactly(WarmUp.Load.BACKLOG);
+
+        messagesServed = WarmUp.BUSY_MESSAGES - 1;
+        assertThat(runs.get(0).getAsBoolean()).isTrue();
+        messagesServed++;
+        assertThat(runs.get(0).getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void warmUpOfASlaveWaitsForThatOfItsStart() {
+        mayEnd.drainPermits();
+        warmUp.brokerStarted(WarmUp.BACKLOG_BYTES, () -> 0);
+        replicate(BUSY, BUSY, BUSY);
+        await().until(() -> !runs.isEmpty());
+        List<WarmUp.Load> during = List.copyOf(loads);
+
+        mayEnd.release(2);
+        await().pollInSameThread().until(() -> {
+            replicate(BUSY);
+            return loads.size() == 2;
+        });
+        assertThat(during).containsExactly(WarmUp.Load.BACKLOG);
+        assertThat(loads).containsExactly(WarmUp.Load.BACKLOG, WarmUp.Load.TRAFFIC);
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void scratchBrokerServesItsLoadAndLeavesNoFile(boolean isSecured, @TempDir Path root) throws Exception {
+    @CsvSource({"TRAFFIC, false, 4", "TRAFFIC, true, 4", "BACKLOG, false, 300", "BACKLOG, true, 300"})
+    void scratchBrokerServesItsLoadAndLeavesNoFile(WarmUp.Load load, boolean isSecured, int steps, @TempDir Path root)
+            throws Exception {
         BrokerConfig real = BrokerConfig.reader()
                 .flags(Map.of(
                         "storePathRootDir", root.toString(), "authenticationEnabled", Boolean.toString(isSecured)))
@@ -76,9 +122,9 @@ class SlaveWarmUpTest {
         assertThat(root.resolve("warm-up")).doesNotExist();
         AtomicInteger rounds = new AtomicInteger();
 
-        scratch.serve(() -> rounds.incrementAndGet() <= 4);
+        scratch.serve(load, () -> rounds.incrementAndGet() <= steps);
 
-        assertThat(rounds).hasValue(5);
+        assertThat(rounds).hasValueGreaterThan(steps);
         assertThat(root.resolve("warm-up")).doesNotExist();
     }
 }
