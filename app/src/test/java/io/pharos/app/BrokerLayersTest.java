@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the broker to the table of layers in docs/reference/architecture.md. A subject is a package directly in
+ * Holds the broker to the table of layers in design/architecture.md. A subject is a package directly in
  * {@code io.pharos.broker}, with all its subpackages.
  */
 class BrokerLayersTest {
@@ -69,7 +69,7 @@ class BrokerLayersTest {
     /** The subjects of each layer, from the lowest layer to the assembly. */
     private static List<List<String>> layers() throws IOException {
         List<List<String>> layers = new ArrayList<>();
-        List<String> rows = Files.readAllLines(Path.of("../docs/reference/architecture.md")).stream()
+        List<String> rows = Files.readAllLines(Path.of("../design/architecture.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Layer | Subjects |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .skip(2)

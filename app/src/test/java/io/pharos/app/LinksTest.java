@@ -22,8 +22,12 @@ class LinksTest {
 
     static Stream<Path> pages() throws IOException {
         try (Stream<Path> home = Files.list(HOME);
-                Stream<Path> docs = Files.walk(HOME.resolve("docs"))) {
-            return Stream.concat(home, docs).filter(file -> file.toString().endsWith(".md")).toList().stream();
+                Stream<Path> docs = Files.walk(HOME.resolve("docs"));
+                Stream<Path> design = Files.list(HOME.resolve("design"))) {
+            return Stream.concat(home, Stream.concat(docs, design))
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList()
+                    .stream();
         }
     }
 
