@@ -10,6 +10,8 @@ COPY LICENSE NOTICE /opt/pharos/current/
 COPY bin /opt/pharos/current/bin
 COPY lib /opt/pharos/current/lib
 ENV PATH=/opt/pharos/current/bin:$PATH
+# Without its class archive, the image only starts more slowly.
+RUN pharos --archive-classes || true
 USER 10001
 WORKDIR /var/lib/pharos
 VOLUME /var/lib/pharos

@@ -176,6 +176,22 @@ class ArchiveTest {
     }
 
     @Test
+    void serverLoadsTheClassArchiveThatItsAdministratorHasCreated() throws Exception {
+        String option = installation.value("docs/start/install.md", "/opt/pharos/current/bin/pharos ");
+        assertThat(installation.file("docs/operations/upgrade.md")).content().contains("bin/pharos " + option);
+
+        String created = installation
+                .spawn(List.of(installation.file("bin/pharos").toString(), option))
+                .succeed();
+
+        installation.configure("nameserver.conf");
+        Command server = startUnit("nameserver", nameServerPort, "");
+        assertThat(Path.of("/proc", Long.toString(server.process().pid()), "maps"))
+                .content()
+                .contains(created.strip().replace("pharos: created ", ""));
+    }
+
+    @Test
     void noticeNamesEveryLibraryWithALicense() throws Exception {
         List<String> named = Pattern.compile("(?m)^[\\w.-]+:(.+):(.+)\n.*\n  License: ")
                 .matcher(Files.readString(installation.file("NOTICE")))

@@ -40,6 +40,9 @@ class ImageTest {
                             .exitCode())
                     .as("native libraries can be unpacked and loaded: %s", first.output())
                     .isZero();
+            assertThat(image.exec(first, user, "grep lib/classes- /proc/1/maps").exitCode())
+                    .as("the servers use the image's class archive")
+                    .isZero();
             assertThat(image.stop(first)).as("%s", first.output()).isEqualTo(143);
 
             Command second = image.run(user).awaitOutput("Ctrl-C stops.");
