@@ -77,6 +77,7 @@
     <!-- The last line for Java 17. -->
     <aircompressor.version>2.0.3</aircompressor.version>
     <amqp-client.version>5.38.0</amqp-client.version>
+    <jedis.version>6.2.0</jedis.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -348,6 +349,11 @@
         <groupId>com.rabbitmq</groupId>
         <artifactId>amqp-client</artifactId>
         <version>${amqp-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>redis.clients</groupId>
+        <artifactId>jedis</artifactId>
+        <version>${jedis.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>

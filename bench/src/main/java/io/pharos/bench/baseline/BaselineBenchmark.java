@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.io.Closer;
 import io.pharos.bench.client.ProduceLoad;
+import io.pharos.bench.load.ClientFrames;
+import io.pharos.bench.process.Machine;
 import io.pharos.bench.process.Processes;
 import io.pharos.bench.runner.Benchmark;
 import io.pharos.bench.runner.Runner;
@@ -12,6 +14,7 @@ import io.pharos.bench.subject.PharosSystem;
 import io.pharos.bench.subject.Subject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,14 +23,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Many ordinary groups, and sends with keys to a FIFO topic, which has slots since 1.3. */
+/** Many ordinary groups, sends with keys to a FIFO topic, which has slots since 1.3, and the first send after a restart. */
 @Command(
         name = "baseline",
-        description = "Ordinary groups and keyed sends, beside an earlier build. The warm-up is in rounds.")
+        description = "Ordinary groups, keyed sends and a restart, beside an earlier build. The warm-up is in rounds.")
 public final class BaselineBenchmark extends Benchmark {
     private static final String FIFO_TOPIC = "orders";
     private static final ProduceLoad KEYED = new ProduceLoad("produce", 100, 20_000, 1, 1, 10_000);
     private static final int KEYED_MESSAGES = 1_000_000;
+    private static final String RESTARTED_TOPIC = "events";
+
+    /** Enough that the broker warms up after its start. */
+    private static final int STORED_MESSAGES = 100_000;
 
     @Option(names = "--baseline", description = "the launcher of the earlier build")
     private @Nullable Path baseline;
@@ -38,7 +45,7 @@ public final class BaselineBenchmark extends Benchmark {
     private record Build(String label, Path launcher, PharosSystem system) implements Subject {}
 
     public BaselineBenchmark() {
-        super(4, "pull_groups", "pop_groups", "keyed_sends");
+        super(4, "pull_groups", "pop_groups", "keyed_sends", "first_send");
     }
 
     @Override
@@ -51,6 +58,14 @@ public final class BaselineBenchmark extends Benchmark {
         }
         builds.add(new Build("Pharos", pharos(), opened.register(new PharosSystem(pharos()))));
         WarmUp rounds = WarmUp.rounds(warmUp, runner.seconds());
+        if (workload.equals("first_send")) {
+            for (Build build : builds) {
+                build.system.createTopic(RESTARTED_TOPIC);
+                ProduceLoad.LARGE.run(build.system, List.of(RESTARTED_TOPIC), STORED_MESSAGES);
+            }
+            runner.compare(workload, builds, rounds, (build, turn) -> firstSend(build.system));
+            return;
+        }
         if (workload.equals("keyed_sends")) {
             for (Build build : builds) {
                 Processes.run(
@@ -81,5 +96,19 @@ public final class BaselineBenchmark extends Benchmark {
                 builds,
                 rounds,
                 (build, turn) -> requireNonNull(loads.get(build)).run(turn.time()));
+    }
+
+    /** From the start of the broker's process. */
+    private static Map<String, Double> firstSend(PharosSystem system) throws IOException {
+        system.restartCold();
+        long start = System.nanoTime();
+        String response = system.broker().call(ClientFrames.send(RESTARTED_TOPIC, 0));
+        long nanos = system.broker().startNanos() + System.nanoTime() - start;
+        if (!response.contains("\"code\":0")) {
+            throw new IOException("the first send has failed: " + response);
+        }
+        // What the broker does after its start must not slow down the next subject.
+        Machine.pause(Duration.ofSeconds(5));
+        return Map.of("first send, ms", nanos / 1e6);
     }
 }

@@ -2,7 +2,6 @@ package io.pharos.bench.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.pharos.bench.process.Machine;
 import io.pharos.bench.subject.KafkaSystem;
 import io.pharos.bench.subject.ProduceTarget;
 import java.io.IOException;
@@ -185,7 +184,5 @@ final class KafkaQueue implements WorkQueue {
     @Override
     public void restartCold() throws IOException {
         kafka.restartCold();
-        // Kafka responds before it leads its partitions again.
-        Machine.pause(Duration.ofSeconds(4));
     }
 }

@@ -186,7 +186,5 @@ final class PharosQueue implements WorkQueue {
     @Override
     public void restartCold() throws IOException {
         pharos.restartCold();
-        // The broker registers, and its slaves connect again.
-        Machine.pause(Duration.ofSeconds(4));
     }
 }

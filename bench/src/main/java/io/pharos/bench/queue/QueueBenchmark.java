@@ -6,6 +6,7 @@ import io.pharos.bench.runner.Runner;
 import io.pharos.bench.runner.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Option;
 @Command(name = "queue", description = "A work queue, beside Kafka's share groups and RabbitMQ's quorum queues.")
 public final class QueueBenchmark extends Benchmark {
     private static final int MIN_MESSAGES = 10_000;
+    private static final int DEFAULT_PAUSE = 4;
 
     enum Backlog {
         CACHE,
@@ -33,6 +35,9 @@ public final class QueueBenchmark extends Benchmark {
             names = "--backlog",
             description = "CACHE, or DISK for a restart with an empty page cache before each drain")
     private Backlog backlog = Backlog.CACHE;
+
+    @Option(names = "--pause", description = "seconds from a restarted server's first response to the workers' start")
+    private int pause = DEFAULT_PAUSE;
 
     @Option(
             names = "--overlap",
@@ -49,6 +54,9 @@ public final class QueueBenchmark extends Benchmark {
 
     @Option(names = "--rabbitmq", description = "the program rabbitmq-server, if it is not on the PATH")
     private @Nullable Path rabbitmq;
+
+    @Option(names = "--valkey", description = "the program valkey-server, as a further peer for a drain from the cache")
+    private @Nullable Path valkey;
 
     public QueueBenchmark() {
         super(20, "drain", "drain_flush", "send", "send_flush");
@@ -69,6 +77,10 @@ public final class QueueBenchmark extends Benchmark {
                     : new KafkaQueue(classPath("kafka"), copies, overlaps);
             queues.add(opened.register(new QueueRounds(peer.servers().label(), peer)));
         }
+        if (valkey != null) {
+            require(variant(workload).equals("drain"), "--valkey needs --works drain, without options that vary it");
+            queues.add(opened.register(new QueueRounds("Valkey", new ValkeyQueue(valkey.toAbsolutePath()))));
+        }
         for (Map.Entry<String, PharosQueue.Client> client : clients(drains).entrySet()) {
             WorkQueue queue = new PharosQueue(pharos(), copies, flushes, client.getValue(), overlaps);
             queues.add(opened.register(new QueueRounds(client.getKey(), queue)));
@@ -80,8 +92,9 @@ public final class QueueBenchmark extends Benchmark {
             // A server gains speed after its restart, so only equal backlogs compare.
             boolean restarts = backlog == Backlog.DISK && !turn.isWarmUp();
             int messages = warmUp == 0 || restarts ? maxMessages : (int) Math.min(maxMessages, fitting);
-            Map<String, Double> figures =
-                    drains ? queue.drain("drain", messages, restarts) : queue.send("send", messages);
+            Map<String, Double> figures = drains
+                    ? queue.drain("drain", messages, restarts ? Duration.ofSeconds(pause) : null)
+                    : queue.send("send", messages);
             if (turn.isWarmUp()) {
                 rates.put(queue, Runner.rateOf(figures));
             }
@@ -94,6 +107,7 @@ public final class QueueBenchmark extends Benchmark {
         boolean others = clients.contains(PharosQueue.Client.STARTER) || clients.contains(PharosQueue.Client.GRPC);
         return workload
                 + (backlog == Backlog.DISK ? ", disk" : "")
+                + (pause == DEFAULT_PAUSE ? "" : ", pause " + pause)
                 + (overlaps ? ", overlap" : "")
                 + (copies > 1 ? ", " + copies + " copies" : "")
                 + (others ? ", other clients" : "");

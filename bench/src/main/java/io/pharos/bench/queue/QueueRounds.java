@@ -45,12 +45,17 @@ final class QueueRounds implements Subject, Closeable {
         return label;
     }
 
-    /** Fills the queue and drains it. Fails unless both the workers and the servers count every message as acknowledged. */
-    Map<String, Double> drain(String name, int messages, boolean fromDisk) throws IOException {
+    /**
+     * Fills the queue and drains it. Fails unless both the workers and the servers count every message as acknowledged.
+     *
+     * @param pauseAfterRestart null for no restart in between
+     */
+    Map<String, Double> drain(String name, int messages, @Nullable Duration pauseAfterRestart) throws IOException {
         ProduceLoad.LARGE.run(queue.servers(), List.of(WorkQueue.TOPIC), messages);
-        if (fromDisk) {
+        if (pauseAfterRestart != null) {
             closeWorkers();
             queue.restartCold();
+            Machine.pause(pauseAfterRestart);
         } else {
             // Keeps the writeback of the backlog out of the measurement.
             Processes.run("sync");
