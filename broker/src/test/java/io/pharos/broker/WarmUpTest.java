@@ -87,7 +87,7 @@ class WarmUpTest {
 
         messagesServed = WarmUp.BUSY_MESSAGES - 1;
         assertThat(runs.get(0).getAsBoolean()).isTrue();
-        messagesServed++;
+        messagesServed = WarmUp.BUSY_MESSAGES;
         assertThat(runs.get(0).getAsBoolean()).isFalse();
     }
 

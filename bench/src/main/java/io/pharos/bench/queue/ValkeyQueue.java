@@ -72,7 +72,7 @@ final class ValkeyQueue implements WorkQueue, ProduceTarget {
         }
     }
 
-    private record Pending(byte[] body, Consumer<@Nullable Throwable> callback) {}
+    private record Pending(Map<byte[], byte[]> fields, Consumer<@Nullable Throwable> callback) {}
 
     /** Jedis has no asynchronous call, so a thread sends what has gathered through a pipeline. */
     @Override
@@ -83,7 +83,7 @@ final class ValkeyQueue implements WorkQueue, ProduceTarget {
         return new Sender() {
             @Override
             public void send(byte[] body, Consumer<@Nullable Throwable> callback) {
-                pending.add(new Pending(body.clone(), callback));
+                pending.add(new Pending(Map.of(FIELD, body.clone()), callback));
                 thread.execute(() -> sendAll(jedis, pending));
             }
 
@@ -99,7 +99,7 @@ final class ValkeyQueue implements WorkQueue, ProduceTarget {
         List<Pending> batch = new ArrayList<>();
         pending.drainTo(batch);
         try (Pipeline pipeline = jedis.pipelined()) {
-            batch.forEach(send -> pipeline.xadd(STREAM, XAddParams.xAddParams(), Map.of(FIELD, send.body)));
+            batch.forEach(send -> pipeline.xadd(STREAM, XAddParams.xAddParams(), send.fields));
         } catch (RuntimeException failure) {
             batch.forEach(send -> send.callback.accept(failure));
             return;

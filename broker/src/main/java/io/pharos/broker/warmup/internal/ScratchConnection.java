@@ -12,6 +12,7 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class ScratchConnection implements AutoCloseable {
     }
 
     private static Socket connect(int port) throws IOException {
-        Socket connected = new Socket(ScratchLoad.HOST, port);
+        Socket connected = new Socket(InetAddress.getAllByName(ScratchLoad.HOST)[0], port);
         connected.setTcpNoDelay(true);
         connected.setSoTimeout(TIMEOUT_MILLIS);
         return connected;

@@ -47,8 +47,6 @@ public final class ScratchLoad implements AutoCloseable {
     private static final int BULK_PULL = PullMessage.BULK | InnerBatch.PULL_FLAG | PullMessage.SUSPEND;
     private static final int MAX_PULL_BYTES = 64 * 1024;
 
-    private static final IntUnaryOperator IN_TURN = i -> i % QUEUES;
-
     private final Clock clock;
     private final BooleanSupplier continues;
 
@@ -69,7 +67,7 @@ public final class ScratchLoad implements AutoCloseable {
 
     /** A broker on a free loopback port, with small files. It creates the load's topics and groups when they are used. */
     public static Map<String, String> brokerSettings(Path directory) throws IOException {
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return Map.of(
                     "brokerName",
                     BROKER_NAME,
@@ -99,7 +97,7 @@ public final class ScratchLoad implements AutoCloseable {
         long[] pulled = new long[QUEUES];
         for (int round = 0; round < TRAFFIC_ROUNDS && continues.getAsBoolean(); round++) {
             ScratchConnection client = round % 2 == 0 ? json : binary;
-            send(client, LIVE_TOPIC, IN_TURN);
+            send(client, LIVE_TOPIC, i -> i % QUEUES);
             for (int queueId = 0; queueId < QUEUES; queueId++) {
                 pulled[queueId] = pull(client, LIVE_TOPIC, queueId, pulled[queueId]);
             }
@@ -114,7 +112,8 @@ public final class ScratchLoad implements AutoCloseable {
         for (int round = 0; round < BACKLOG_ROUNDS && continues.getAsBoolean(); round++) {
             // A read of the first half finds neighboring records, and one of the second half scattered ones.
             int queueId = round % QUEUES;
-            send(round % 2 == 0 ? json : binary, BACKLOG_TOPIC, round < BACKLOG_ROUNDS / 2 ? i -> queueId : IN_TURN);
+            boolean isScattered = round >= BACKLOG_ROUNDS / 2;
+            send(round % 2 == 0 ? json : binary, BACKLOG_TOPIC, i -> isScattered ? i % QUEUES : queueId);
         }
     }
 
