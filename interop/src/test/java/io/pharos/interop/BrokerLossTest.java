@@ -67,7 +67,9 @@ class BrokerLossTest {
         SINGLE.restart();
     }
 
+    /** {@code LivenessTest} checks the deadline in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void frozenMasterIsEvictedAtItsDeadlineItsSlaveActsAndItReturns() {
         long before = removals("group", "silent");
         MASTER.child().freeze();

@@ -26,8 +26,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Apache RocketMQ's clients keep working when one of two name servers is down. */
+/**
+ * Apache RocketMQ's clients keep working when one of two name servers is down. In every run,
+ * {@code ReleaseUpgradeTest} restarts the name servers under them, and the simulation kills them.
+ */
 @Tag(Tags.INTEGRATION)
+@Tag(Tags.SOAK)
 @Tag(Tags.SCALED)
 class FailoverTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

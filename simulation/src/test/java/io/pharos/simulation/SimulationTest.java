@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.pharos.suite.internal.Prerequisites;
 import io.pharos.suite.internal.Tags;
 import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +46,13 @@ class SimulationTest {
             jvm.destroyForcibly();
         }
         return tests;
+    }
+
+    @Test
+    void contributorsGuideShowsAScenarioThatRuns() throws IOException {
+        String scenario = Files.readString(Path.of("src/test/resources/scenarios/fixed/dead-group-after-move.txt"));
+
+        assertThat(Path.of("../CONTRIBUTING.md")).content(UTF_8).contains(scenario.replaceFirst("#.*\n", "") + "```");
     }
 
     private static DynamicTest result(String name, boolean hasPassed, String output) {

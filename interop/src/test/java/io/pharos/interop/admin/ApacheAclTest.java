@@ -57,7 +57,9 @@ class ApacheAclTest {
                         "{\"accessKey\":\"admin\",\"secretKey\":\"admin-secret\"}");
     }
 
+    /** {@code ThereAndBackTest} and {@code MigratedUsersTest} move users in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void usersMoveWithTheirRightsAndTheOldBrokerIsDrained() throws Exception {
         names = lab.nameServer(NameServer.Kind.PHAROS);
         Broker old = lab.broker(secured("old", names).as(Broker.Kind.STOCK));

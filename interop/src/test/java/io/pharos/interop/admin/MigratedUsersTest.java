@@ -13,9 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A migration from a master whose users have changed since its files created them. */
 @Tag(Tags.INTEGRATION)
@@ -30,9 +29,18 @@ class MigratedUsersTest {
         return " --credentials " + Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void usersAreThoseOfTheMasterAndNotThoseOfTheFiles(boolean authorizes) throws IOException {
+    @Test
+    void usersAreThoseOfTheMasterAndNotThoseOfTheFiles() throws IOException {
+        migrateUsers(true);
+    }
+
+    @Test
+    @Tag(Tags.SOAK)
+    void usersOfAMasterThatOnlyAuthenticatesMoveToo() throws IOException {
+        migrateUsers(false);
+    }
+
+    private void migrateUsers(boolean authorizes) throws IOException {
         Path accounts = Files.writeString(directory.resolve("plain_acl.yml"), """
                 accounts:
                   - {accessKey: disabled, secretKey: first-secret, topicPerms: [orders=PUB]}

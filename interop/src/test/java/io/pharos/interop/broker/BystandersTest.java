@@ -201,7 +201,9 @@ class BystandersTest {
         }
     }
 
+    /** The simulation freezes groups under such producers in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void frozenGroupGetsNoSends() {
         b.child().freeze();
         try {
@@ -211,7 +213,9 @@ class BystandersTest {
         }
     }
 
+    /** The simulation fills disks under such producers in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void fullGroupGetsNoSends() throws IOException {
         Assumptions.assumeTrue(diskOfB.isPresent());
         Tmpfs disk = diskOfB.orElseThrow();

@@ -194,7 +194,9 @@ class DeliveryTest {
         return "%DLQ%" + release + "-" + consumer + "-refused";
     }
 
+    /** {@code FixedProgramsTest} restarts these consumers and their broker in every run. */
     @ParameterizedTest
+    @Tag(Tags.SOAK)
     @MethodSource("io.pharos.interop.peer.Release#ofThisRun")
     void offsetsSurviveRestartsOfConsumerAndBroker(Release release) {
         String topic = topic(release + "-restarted");

@@ -91,7 +91,9 @@ class RollingRestartTest {
         LAB.close();
     }
 
+    /** {@code ReleaseUpgradeTest} restarts brokers under these clients in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void noSendFailsAndNothingIsLost() {
         ADMIN.topic(SERVER.address(), TOPIC, 4);
         List<Receiver> receivers =
@@ -205,7 +207,9 @@ class RollingRestartTest {
                 Integer.toString(permission));
     }
 
+    /** {@code FixedProgramsTest} kills a broker under these consumers in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void consumersKeepTheirQueuesAfterABrokerCrash() {
         String topic = "crash";
         ADMIN.topic(SERVER.address(), topic, 4);

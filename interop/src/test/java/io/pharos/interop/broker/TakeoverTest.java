@@ -106,9 +106,9 @@ class TakeoverTest {
         Stream<Arguments> usual = Stream.of(
                 arguments(Loss.KILLED, Release.V5_5_0, "concurrently"),
                 arguments(Loss.STOPPED, Release.V5_5_0, "orderly"),
-                arguments(Loss.KILLED_WHILE_THE_BROKER_RESTARTS, Release.V5_5_0, "concurrently"),
                 arguments(Loss.FROZEN, Release.V5_5_0, "concurrently"));
         Stream<Arguments> further = Stream.of(
+                arguments(Loss.KILLED_WHILE_THE_BROKER_RESTARTS, Release.V5_5_0, "concurrently"),
                 arguments(Loss.KILLED, Release.V5_5_0, "orderly"),
                 arguments(Loss.KILLED, Release.V4_9_7, "concurrently"),
                 arguments(Loss.KILLED, Release.V4_9_7, "orderly"),
@@ -188,7 +188,9 @@ class TakeoverTest {
         sender.close();
     }
 
+    /** The broker's {@code ProbingTest} checks the locks of evicted clients in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void anOrderedBacklogIsConsumedOnceThoughItsHolderIsEvicted() {
         String topic = ADMIN.topic(SERVER.address(), "Backlog", 1);
         int count = 60;

@@ -72,7 +72,9 @@ class SpringExampleTest {
         assertThat(buildOutput).contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");
     }
 
+    /** {@code TransactionTableDatabasesTest} checks the rule in every run. */
     @Test
+    @Tag(Tags.SOAK)
     void exactlyTheCommittedOrdersArriveWithTwoInstancesSlowCommitsAndAKill() throws Exception {
         try (Postgres started = Postgres.start("transactions on PostgreSQL");
                 Lab lab = new Lab(SpringExampleTest.class)) {

@@ -131,7 +131,9 @@ class TransactionTableDatabasesTest {
         }
     }
 
+    /** In every run, {@code DatabaseOutageTest} and {@code DatabaseStatesTest} have these errors of a database. */
     @Test
+    @Tag(Tags.SOAK)
     void stagesWithKeysAndACanaryOutlastAFailoverAndALock() throws Exception {
         Postgres server = (Postgres) server(Product.POSTGRESQL);
         LedgerProject project = project(Shop.BOOT_3);

@@ -15,8 +15,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Tags.CLUSTER)
 class FixedProgramsTest {
     static Stream<Batch> batches() {
-        return Stream.of(
-                FixedPrograms.afterAKill(), FixedPrograms.behindABalancer(), FixedPrograms.throughAnElection());
+        return Stream.of(FixedPrograms.afterAKill(), FixedPrograms.behindABalancer());
+    }
+
+    /** In every run, the same programs go through a restart, and {@code SmokeTest} has these clients in an election. */
+    @Test
+    @Tag(Tags.SOAK)
+    void noPromiseIsBrokenByAnElection() {
+        noPromiseIsBroken(FixedPrograms.throughAnElection());
     }
 
     /** {@code GroupStartTest} replays these clients' requests in every run. */

@@ -55,9 +55,14 @@ class ClusterFaultTest {
             .flatMap(Stream::of)
             .toList();
 
-    /** Each is a further case of another fault's kind, so only a soak run has them. */
-    private static final List<Fault> VARIATIONS =
-            List.of(Outage.KILL_BROKER, Outage.ISOLATE, LostFiles.LOSE_SLAVE_DISK, LostFiles.LOSE_CONFIG);
+    /** Only a soak run has these. Each is a further case of another fault's kind, or one that the simulation has. */
+    private static final List<Fault> VARIATIONS = List.of(
+            Outage.KILL_BROKER,
+            Outage.ISOLATE,
+            LostFiles.LOSE_SLAVE_DISK,
+            LostFiles.LOSE_COMMIT_LOG,
+            LostFiles.LOSE_CONFIG,
+            FullDisk.FILL_DISK);
 
     @TempDir
     private Path directory;

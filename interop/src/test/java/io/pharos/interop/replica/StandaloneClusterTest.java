@@ -38,8 +38,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code pharos standalone --replicas 3}, operated with the commands of Pharos and of Apache RocketMQ. */
+/**
+ * {@code pharos standalone --replicas 3}, operated with the commands of Pharos and of Apache RocketMQ. In every run,
+ * {@code FirstStepsTest} follows the tutorial on such a cluster, and {@code SmokeTest} kills a master under Apache's
+ * clients.
+ */
 @Tag(Tags.CLUSTER)
+@Tag(Tags.SOAK)
 class StandaloneClusterTest {
     private static final int PORTS = 64;
 
@@ -143,7 +148,6 @@ class StandaloneClusterTest {
     }
 
     @Test
-    @Tag(Tags.SOAK)
     void apacheClientsAreServedThroughTheLossOfTheMastersDisk() throws Exception {
         start();
         try (Inspector inspector = new Inspector(nameServers)) {
@@ -231,7 +235,6 @@ class StandaloneClusterTest {
 
     /** Runs each command of the tutorial in its terminal, and expects the output that the page shows. */
     @Test
-    @Tag(Tags.SOAK)
     void tutorialWorksAsWritten() throws Exception {
         Map<String, String> exports = new HashMap<>();
         Set<String> busy = new HashSet<>();

@@ -23,8 +23,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Apache's clients and our tools in two networks, neither of which has a route to the other's addresses. */
+/**
+ * Apache's clients and our tools in two networks, neither of which has a route to the other's addresses. In every run,
+ * {@code NetworksTest} checks the addresses that each network gets.
+ */
 @Tag(Tags.INTEGRATION)
+@Tag(Tags.SOAK)
 class TwoNetworksTest {
     private static final int SERVERS = 0;
     private static final int INSIDE = 1;
