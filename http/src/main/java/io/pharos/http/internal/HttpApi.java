@@ -143,10 +143,18 @@ final class HttpApi {
                 case OPENAPI ->
                     CompletableFuture.completedFuture(new Response(null, Unpooled.wrappedBuffer(description())));
             };
-            return response.exceptionally(failure -> refusal(operation, failure));
+            return response.exceptionally(failure -> refusal(operation, explain(failure, target.topic())));
         } catch (RuntimeException failure) {
             return CompletableFuture.completedFuture(refusal(operation, failure));
         }
+    }
+
+    /** A topic has no route while its only broker group is down. Clients give up after a 404, so they must not get one. */
+    private Throwable explain(Throwable failure, String topic) {
+        return Failures.isRefusal(failure, ResponseCode.TOPIC_NOT_EXIST)
+                        && core.cluster().hasOutage(topic)
+                ? ProblemCode.UNAVAILABLE.because("the broker groups of topic[" + topic + "] are down")
+                : failure;
     }
 
     /** The response to a request that has failed as a whole. A send has then stored nothing, unless the cause is a bug. */

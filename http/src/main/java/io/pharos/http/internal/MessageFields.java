@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A message as a client has given it, in headers or in JSON. Both forms pass the same checks in {@link #prepare}. */
@@ -235,24 +236,41 @@ final class MessageFields {
             throw ProblemCode.INVALID_MESSAGE.because("give either a delay or a delivery time");
         }
         if (delay != null) {
-            Duration duration = DurationText.parse(delay);
-            if (duration == null) {
-                throw ProblemCode.INVALID_MESSAGE.because(
-                        "the delay [" + Quoted.bounded(delay) + "] is not a duration such as " + DurationText.EXAMPLES);
-            }
             builder.addSystemProperty(
-                    MessageProperties.TIMER_DELAY_MILLIS, Long.toString(duration.toMillis()), "the delay");
+                    MessageProperties.TIMER_DELAY_MILLIS, Long.toString(parseDelay(delay)), "the delay");
         } else if (deliverAt != null) {
-            try {
-                // Rounded up, so that the message is never early.
-                builder.deliverAt(OffsetDateTime.parse(deliverAt.replace(' ', 'T'), TIME)
-                        .toInstant()
-                        .plusNanos(ALMOST_A_MILLI)
-                        .toEpochMilli());
-            } catch (DateTimeException | ArithmeticException malformed) {
-                throw ProblemCode.INVALID_MESSAGE.because("the delivery time [" + Quoted.bounded(deliverAt)
-                        + "] is not a time with an offset, such as 2026-01-31T08:00:00Z");
-            }
+            builder.deliverAt(parseTime(deliverAt));
+        }
+    }
+
+    /** A broker checks this limit only when it stores a message, which is too late for the others of a batch. */
+    void checkDelay(long maxSeconds, long nowMillis) {
+        long millis = delay != null ? parseDelay(delay) : deliverAt != null ? parseTime(deliverAt) - nowMillis : 0;
+        if (millis > TimeUnit.SECONDS.toMillis(maxSeconds)) {
+            throw ProblemCode.INVALID_MESSAGE.because("it is due in " + millis + " ms, and timerMaxDelaySec is "
+                    + maxSeconds + "; choose an earlier time, or raise that key on the brokers");
+        }
+    }
+
+    private static long parseDelay(String text) {
+        Duration duration = DurationText.parse(text);
+        if (duration == null) {
+            throw ProblemCode.INVALID_MESSAGE.because(
+                    "the delay [" + Quoted.bounded(text) + "] is not a duration such as " + DurationText.EXAMPLES);
+        }
+        return duration.toMillis();
+    }
+
+    /** Rounded up, so that the message is never early. */
+    private static long parseTime(String text) {
+        try {
+            return OffsetDateTime.parse(text.replace(' ', 'T'), TIME)
+                    .toInstant()
+                    .plusNanos(ALMOST_A_MILLI)
+                    .toEpochMilli();
+        } catch (DateTimeException | ArithmeticException malformed) {
+            throw ProblemCode.INVALID_MESSAGE.because("the delivery time [" + Quoted.bounded(text)
+                    + "] is not a time with an offset, such as 2026-01-31T08:00:00Z");
         }
     }
 }

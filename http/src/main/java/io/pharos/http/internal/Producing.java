@@ -19,8 +19,10 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The operations send, batch and recall. Thread-safe. */
@@ -78,7 +80,11 @@ final class Producing {
         List<PreparedMessage> messages = new ArrayList<>(given.size());
         for (MessageFields fields : given) {
             try {
-                messages.add(prepare(topic, fields));
+                PreparedMessage message = prepare(topic, fields);
+                fields.checkDelay(
+                        core.config().get(BrokerKeys.TIMER_MAX_DELAY_SEC),
+                        core.clock().wallMillis());
+                messages.add(message);
             } catch (Problem | InvalidInput invalid) {
                 throw problems.of(invalid).in("messages[" + messages.size() + "]");
             }
@@ -86,7 +92,7 @@ final class Producing {
         return store(messages, caller)
                 .thenApply(results -> Response.ofAll(
                         "messages",
-                        results.stream().map(this::resultOf).toList(),
+                        resultsOf(results),
                         mayBeStored(results.stream().anyMatch(SendResult::mayBeStored))));
     }
 
@@ -104,7 +110,9 @@ final class Producing {
 
     private CompletableFuture<List<SendResult>> store(List<PreparedMessage> messages, HttpCaller caller) {
         return endpoints.traitsOf(messages.get(0).topic()).thenCompose(traits -> {
-            traits.ifPresent(topic -> messages.forEach(message -> check(topic, message)));
+            // A caller without the right gets the denial of its sends, and learns nothing about the topic.
+            traits.filter(topic -> core.mayPublish(caller, topic.name()))
+                    .ifPresent(topic -> messages.forEach(message -> check(topic, message)));
             return sends.send(messages, caller);
         });
     }
@@ -120,6 +128,23 @@ final class Producing {
             throw ProblemCode.NO_DEDUP_WINDOW.because("topic[" + topic.name()
                     + "] has no deduplication window, so an idempotency key would have no effect");
         }
+    }
+
+    /** The later messages of a key share the failure of the first, although nothing may be wrong with them. */
+    private List<Response.Result> resultsOf(List<SendResult> results) {
+        List<Response.Result> all = new ArrayList<>(results.size());
+        Set<String> failedKeys = new HashSet<>();
+        for (SendResult result : results) {
+            Throwable failure = result.failure();
+            String key = result.message().orderingKey();
+            if (failure == null || key == null || failedKeys.add(key)) {
+                all.add(resultOf(result));
+            } else {
+                Problem skipped = problems.of(failure).in("not sent, because an earlier message of its key has failed");
+                all.add(new Response.Result(skipped, mayBeStored(result.mayBeStored())));
+            }
+        }
+        return all;
     }
 
     private Response.Result resultOf(SendResult result) {

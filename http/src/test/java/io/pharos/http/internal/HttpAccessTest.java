@@ -165,6 +165,7 @@ class HttpAccessTest {
             writer.extend("workers", "writer", receipts, 0).refused(ACCESS_DENIED);
             ApiClient reader = broker.as("reader", SECRET);
             reader.send("reader", "x").refused(ACCESS_DENIED, "Topic:reader").storedNothing();
+            reader.send("reader", "x", "Idempotency-Key", "once").refused(ACCESS_DENIED);
             reader.batch("reader", "{'text':'x','key':'k'}", "{'text':'y'}")
                     .refused(ACCESS_DENIED)
                     .storedNothing();

@@ -23,6 +23,7 @@ import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
+import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
@@ -94,7 +95,7 @@ class HttpApiTest {
                 .brokerClock(clock)
                 .brokerSettings("traceTopicEnable=true", "enablePropertyFilter=true", "maxMessageSize=500000")
                 .masterWithSlaves("a", 1)
-                .master("b")
+                .master("b", "timerMaxDelaySec=172800")
                 .start();
         a = ApiClient.open(cluster.broker("a-1"));
         slave = ApiClient.open(cluster.broker("a-2"));
@@ -354,10 +355,16 @@ class HttpApiTest {
         a.batch("whole", "{'text':'good'}", "{'text':'bad','tag':'a|b'}")
                 .refused(INVALID_MESSAGE, "messages[1]")
                 .storedNothing();
+        for (String late : List.of("'delay':'9999d'", "'deliverAt':'2999-01-01T00:00:00Z'")) {
+            a.batch("whole", "{'text':'good'}", "{'text':'late'," + late + "}")
+                    .refused(INVALID_MESSAGE, "messages[1]", "timerMaxDelaySec")
+                    .storedNothing();
+        }
 
         assertThat(a.receive("whole", "whole", ALL).messages()).isEmpty();
     }
 
+    /** Only the broker group that stores the batch has a limit below the delay. */
     @Test
     void batchFailsWithOneMessageAndStoresNoLaterOneOfItsKey() {
         topicOnB("part");
@@ -365,7 +372,7 @@ class HttpApiTest {
         Reply reply = a.batch(
                         "part",
                         "{'text':'1','key':'k'}",
-                        "{'text':'2','key':'k','delay':'9999d'}",
+                        "{'text':'2','key':'k','delay':'50h'}",
                         "{'text':'3','key':'k'}",
                         "{'text':'4'}")
                 .refused(INVALID_MESSAGE, "messages[1]", "timerMaxDelaySec");
@@ -374,6 +381,7 @@ class HttpApiTest {
         assertThat(reply.json().get("results").findValuesAsText("ok"))
                 .containsExactly("true", "false", "false", "true");
         assertThat(reply.json().get("results").findValuesAsText("mayBeStored")).containsExactly("false", "false");
+        assertThat(reply.json().get("results").get(2).toString()).contains("not sent, because an earlier message");
         assertThat(texts(a.receive("part", "part", 2))).containsExactlyInAnyOrder("1", "4");
     }
 
@@ -674,6 +682,7 @@ class HttpApiTest {
     @Test
     void groupThatIsDownKeepsItsKeysAndItsReceipts() throws Exception {
         topic("outage", "dedup.window=10m");
+        topicOnB("stranded");
         List<String> keys = IntStream.range(0, 8).mapToObj(n -> "key-" + n).toList();
         keys.forEach(key -> a.send("outage", key, "Idempotency-Key", key).ok());
         List<String> receipts = receipts(a.receive("outage", "outage", 8));
@@ -696,6 +705,13 @@ class HttpApiTest {
             assertThat(a.receive("outage", "outage", ALL).texts())
                     .contains("anywhere")
                     .doesNotContainAnyElementsOf(keys);
+
+            ClusterClient routes = cluster.broker("a-1").server().core().cluster();
+            await().until(() -> routes.route("stranded").join().isEmpty());
+            a.send("stranded", "x").refused(UNAVAILABLE, "down").storedNothing();
+            a.send("stranded", "x", "Pharos-Key", "k").refused(UNAVAILABLE).storedNothing();
+            a.receive("stranded", "stranded", ALL).refused(UNAVAILABLE, "down");
+            a.send("misspelt", "x").refused(TOPIC_NOT_FOUND);
         } finally {
             cluster.broker("b-1").start();
             b = ApiClient.open(cluster.broker("b-1"));

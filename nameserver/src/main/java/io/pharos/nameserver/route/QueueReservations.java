@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides the {@linkplain TopicRoute#reservedQueues reserved queues} of routes, and remembers the topics of the roster's absent
  * groups for that. It does nothing until it has a roster. The route writer changes it; any thread may call {@link #of},
- * {@link #find} and {@link #all}.
+ * {@link #find}, {@link #isOnAbsentGroup} and {@link #all}.
  */
 final class QueueReservations {
     /** The limit of the topics of all absent groups together. Each group counts as at least {@link #MIN_WEIGHT}. */
@@ -104,6 +104,10 @@ final class QueueReservations {
     AbsentGroup find(String name) {
         Absence absence = absences.get(name);
         return absence == null || absence.isReleased ? null : absence.published();
+    }
+
+    boolean isOnAbsentGroup(String topic) {
+        return absences.values().stream().anyMatch(absence -> !absence.isReleased && absence.queues.containsKey(topic));
     }
 
     List<AbsentGroup> all() {

@@ -9,6 +9,8 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +88,9 @@ final class RouteResponses {
                                 + "\nLikeliest cause: "
                                 + diagnoser.of(topic.name()).sentence()
                                 + ".\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.",
-                        ext,
+                        reservations.isOnAbsentGroup(topic.name())
+                                ? Networks.plus(ext, AbsentGroup.OUTAGE_FIELD, "true")
+                                : ext,
                         Command.NO_BODY);
     }
 

@@ -11,6 +11,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.order.Slots;
+import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.protocol.route.TopicRoute;
@@ -36,6 +37,9 @@ public final class ClusterClient implements AutoCloseable {
     private static final long MAX_AGE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int MAX_CACHED_ROUTES = 10_000;
 
+    /** Outlasts the time for which callers keep the result of a lookup. */
+    private static final Duration OUTAGE_MEMORY = Duration.ofSeconds(10);
+
     private final RemotingClientConfig config;
     private final Supplier<List<String>> nameServers;
     private final @Nullable Supplier<Credential> credential;
@@ -45,6 +49,9 @@ public final class ClusterClient implements AutoCloseable {
             .executor(Runnable::run)
             .maximumSize(MAX_CACHED_ROUTES)
             .build();
+
+    /** The topics of which a broker group was down at a recent lookup. */
+    private final Cache<String, Boolean> outages;
 
     /** When a name server last failed to respond. */
     private final Map<String, Long> failedNanos = new ConcurrentHashMap<>();
@@ -71,6 +78,12 @@ public final class ClusterClient implements AutoCloseable {
         this.credential = credential;
         this.clock = clock;
         this.timer = timer;
+        outages = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(clock::monotonicNanos)
+                .expireAfterWrite(OUTAGE_MEMORY)
+                .maximumSize(MAX_CACHED_ROUTES)
+                .build();
     }
 
     /** Queries the name servers for a route. If none responds, the last known route is used. Empty if there is none. */
@@ -106,6 +119,11 @@ public final class ClusterClient implements AutoCloseable {
                         : queryRoute(topic, responsiveFirst(), 0, false, usable));
     }
 
+    /** Whether a broker group of a topic was down at a recent lookup. The topic then exists, even if it has no route. */
+    public boolean hasOutage(String topic) {
+        return outages.getIfPresent(topic) != null;
+    }
+
     /** Whether the broker has any name server. */
     public boolean hasNameServers() {
         return !nameServers.get().isEmpty();
@@ -137,12 +155,17 @@ public final class ClusterClient implements AutoCloseable {
                     Command response = received.orElse(null);
                     if (response == null) {
                         failedNanos.put(servers.get(next), clock.monotonicNanos());
+                    } else if (response.ext().get(AbsentGroup.OUTAGE_FIELD) != null) {
+                        outages.put(topic, true);
                     }
                     if (response == null || response.code() != ResponseCode.SUCCESS) {
                         boolean absent = response != null && response.code() == ResponseCode.TOPIC_NOT_EXIST;
                         return queryRoute(topic, servers, next + 1, unknown || absent, usable);
                     }
                     TopicRoute route = RouteCodec.decode(response.body());
+                    if (route.reservedQueues().values().stream().anyMatch(count -> count > 0)) {
+                        outages.put(topic, true);
+                    }
                     if (!usable.test(route)) {
                         return queryRoute(topic, servers, next + 1, false, usable);
                     }

@@ -17,6 +17,9 @@ public record AbsentGroup(String cluster, String name, Map<String, Integer> writ
     /** In a peer's poll, the names of the groups that it asks for, one in a line. In the response, one of these groups. */
     public static final String PEER_FIELD = "pharosAbsent";
 
+    /** The field of the response to a route query for a topic that only absent groups have. */
+    public static final String OUTAGE_FIELD = "pharosOnAbsentGroup";
+
     private static final String WHAT = "absent broker group";
 
     public void write(JsonGenerator json) throws IOException {

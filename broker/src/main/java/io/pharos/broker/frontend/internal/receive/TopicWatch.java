@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,8 @@ final class TopicWatch {
 
     /** A broker group with messages waits no longer for its turn, and one that is slower is left alone. */
     private static final long PATIENCE_NANOS = Duration.ofMillis(50).toNanos();
+
+    private static final long FIRST_TURN_SPREAD_NANOS = Duration.ofMillis(1).toNanos();
 
     private final Clock clock;
     private final Scheduler timer;
@@ -62,7 +65,9 @@ final class TopicWatch {
             this.brokerName = brokerName;
             this.address = address;
             nextNotificationNanos = nowNanos;
-            poppedNanos = nowNanos;
+            // A slow client gets a new watch for each receive, so the first turn must not always go to the same broker
+            // group.
+            poppedNanos = nowNanos - ThreadLocalRandom.current().nextLong(FIRST_TURN_SPREAD_NANOS);
         }
 
         private boolean isSlow(long nowNanos) {
@@ -80,9 +85,10 @@ final class TopicWatch {
         List<Runnable> actions = new ArrayList<>();
         synchronized (this) {
             sources.values().removeIf(source -> !source.address.equals(masters.get(source.brokerName)));
+            long now = clock.monotonicNanos();
             masters.forEach((name, address) -> {
                 if (!sources.containsKey(name)) {
-                    sources.put(name, new Source(name, address, clock.monotonicNanos()));
+                    sources.put(name, new Source(name, address, now));
                     wakeOne(actions);
                 }
             });

@@ -219,6 +219,10 @@ public final class SendTargets {
 
     private RequestFailed noQueue(Candidates candidates) {
         String topic = "topic[" + candidates.topic + "]";
+        if (placement.followsJavaClient() && core.cluster().hasOutage(candidates.topic)) {
+            return new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE, topic + " has no writable queue, and a broker group is down");
+        }
         return candidates.route.isEmpty()
                 ? new RequestFailed(ResponseCode.TOPIC_NOT_EXIST, topic + " has no route; create it first")
                 : new RequestFailed(

@@ -81,6 +81,16 @@ class TopicWatchTest {
     }
 
     @Test
+    void newWatchesStartAtAnyBroker() {
+        assertThat(IntStream.range(0, 100).mapToObj(receive -> {
+                    TopicWatch fresh = new TopicWatch(clock, timer);
+                    fresh.setMasters(Map.of("a", "a:1", "b", "b:1"));
+                    return fresh.beginAny("", notifier, null).brokerName;
+                }))
+                .contains("a", "b");
+    }
+
+    @Test
     void aBrokerThatDoesNotRespondHoldsUpOneReceive() {
         assertThat(watch.beginAny("a", notifier, null).brokerName).isEqualTo("a");
 
