@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class Backlog {
     private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
     private static final String RETENTION = ChangeTag.RETENTION;
+    private static final Key DEFAULT_RETENTION = new Key(CatalogKind.SETTING, BrokerTables.RESERVED_HOURS);
 
     /** A retired group removes no message until its operator brings it back. */
     static final long UNDECIDED = Long.MAX_VALUE;
@@ -186,6 +187,11 @@ final class Backlog {
                 .map(Entry::key);
     }
 
+    /** Whether an entry changes the retention of all topics that have none of their own. */
+    boolean hasDefaultRetention() {
+        return items.containsKey(DEFAULT_RETENTION);
+    }
+
     /** A line for each entry that the broker has refused. */
     List<String> refusals() {
         return due().filter(item -> item.refusal != null)
@@ -302,7 +308,7 @@ final class Backlog {
         Key key = offered.key();
         Entry merged = known.with(offered.fields());
         Map<String, String> wanted =
-                merged.latest() <= storeBegan ? adopted(item, merged) : wanted(item, known, merged, local);
+                merged.latest() <= storeBegan ? adopted(item, merged, local) : wanted(item, known, merged, local);
         Conflict waiting = null;
         Set<String> lossy = local == null || wanted == null ? Set.of() : lossyFields(item, merged, local, wanted);
         if (local != null && wanted != null && !lossy.isEmpty()) {
@@ -351,12 +357,22 @@ final class Backlog {
         }
     }
 
-    private static @Nullable Map<String, String> adopted(Item item, Entry entry) {
-        return item.isDisputed
-                        || entry.key().kind() == CatalogKind.TOPIC
-                        || entry.latest() == entry.stampOf(Entry.DELETED)
+    private @Nullable Map<String, String> adopted(Item item, Entry entry, @Nullable Map<String, String> local) {
+        Map<String, String> current = item.offer.current();
+        if (item.isDisputed
+                || entry.key().kind() == CatalogKind.TOPIC
+                || entry.latest() == entry.stampOf(Entry.DELETED)) {
+            return null;
+        }
+        // A store from Apache RocketMQ has no catalog either, but it has messages that no command has asked it to
+        // expire.
+        return entry.key().equals(DEFAULT_RETENTION) && hoursIn(current) < hoursIn(local) && tables.hasMessages()
                 ? null
-                : item.offer.current();
+                : current;
+    }
+
+    private static long hoursIn(@Nullable Map<String, String> setting) {
+        return Losses.hoursOf(setting == null ? null : setting.get(BrokerTables.VALUE));
     }
 
     /** Null if the subject stays absent. */

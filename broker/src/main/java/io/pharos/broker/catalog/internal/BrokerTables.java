@@ -213,6 +213,12 @@ final class BrokerTables implements Tables {
         return cuts.mapToLong(cut -> cut.to() - cut.from()).sum();
     }
 
+    @Override
+    public boolean hasMessages() {
+        return sources.topics().all().keySet().stream()
+                .anyMatch(topic -> !sources.topics().isSystem(topic) && hasMessagesFrom(topic, 0));
+    }
+
     /** Whether a topic has a message at or after an offset of the commit log. One that cannot be read counts as such. */
     boolean hasMessagesFrom(String topic, long physicalOffset) {
         MessageStore store = sources.storage().store();

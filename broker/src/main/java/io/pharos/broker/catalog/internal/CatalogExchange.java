@@ -66,6 +66,7 @@ final class CatalogExchange {
     private volatile Pending pending = new Pending(List.of(), List.of(), false);
     private volatile long[] noteMillis = {};
     private volatile boolean isAlone;
+    private volatile boolean lacksDefaultRetention;
 
     /** Whether the operator of this retired group has let it repeat its removals. */
     private volatile boolean repeatsRemovals;
@@ -131,6 +132,11 @@ final class CatalogExchange {
     /** Whether the name servers have last listed no other group, and nothing waits for one. */
     boolean isAlone() {
         return isAlone && standing.withheld().isEmpty() && !served.isRecording();
+    }
+
+    /** Whether the last round has left a change of the broker's retention unapplied. */
+    boolean lacksDefaultRetention() {
+        return lacksDefaultRetention;
     }
 
     Pending pending() {
@@ -478,6 +484,7 @@ final class CatalogExchange {
                     Quoted.boundedReason(next.problems().get(0)));
         }
         standing = next;
+        lacksDefaultRetention = backlog.hasDefaultRetention();
         closed = next.withheld();
     }
 }

@@ -134,7 +134,7 @@ public final class CatalogService implements StoreIdentity.Listener {
         boolean mayLackAny = exchange.state().holdsExpiry(sources.nowNanos())
                 && (!isRecovered || catalog.latest() > 0)
                 && sources.canExchange();
-        return mayLackAny
+        return mayLackAny || exchange.lacksDefaultRetention()
                 ? sources.topics().all().keySet()
                 : exchange.standing().topicsToKeep();
     }

@@ -23,6 +23,9 @@ interface Tables {
     /** The messages of a topic, or the dead letters of a consumer group. */
     long messages(Key key);
 
+    /** Whether any topic of an application has a message. */
+    boolean hasMessages();
+
     /** How many messages a topic would hide or expire with another value of one of {@link Losses#FIELDS}. */
     long messagesLostBy(String topic, String field, @Nullable String value);
 

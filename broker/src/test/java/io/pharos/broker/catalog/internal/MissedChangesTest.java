@@ -143,6 +143,32 @@ class MissedChangesTest {
     }
 
     @Test
+    void defaultRetentionIsPendingUntilItIsApplied() {
+        List.of(a, b).forEach(group -> group.write(HOURS, Map.of(BrokerTables.VALUE, "1")));
+        a.serve(HOURS, tag(Mode.UPDATE), Map.of(BrokerTables.VALUE, "720"));
+
+        b.fetchFrom(a);
+        assertThat(b.backlog.hasDefaultRetention()).isTrue();
+
+        b.catchUpWith(a);
+        assertThat(b.backlog.hasDefaultRetention()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 24, 720", "20, 800, 800", "0, 24, 24"})
+    void storeWithoutACatalogAdoptsAShorterRetentionOnlyIfItIsEmpty(long messages, String others, String expected) {
+        SimulatedGroup joining = new SimulatedGroup("d");
+        joining.messages = messages;
+        List.of(a, joining).forEach(group -> group.write(HOURS, Map.of(BrokerTables.VALUE, "720")));
+        a.serve(HOURS, tag(Mode.UPDATE), Map.of(BrokerTables.VALUE, others));
+
+        joining.backlog.beginAfter(a.catalog.latest());
+        joining.catchUpWith(a);
+
+        assertThat(joining.read(HOURS)).containsEntry(BrokerTables.VALUE, expected);
+    }
+
+    @Test
     void changeThatItsSourceHasUndoneIsNotRepeated() {
         a.serve(TOPIC, tag(Mode.UPDATE), Map.of("perm", "4", "x", "2"));
         a.write(TOPIC, Map.of(QUEUES, "16", "perm", "6", "x", "local"));

@@ -121,6 +121,11 @@ final class SimulatedGroup implements Tables {
     }
 
     @Override
+    public boolean hasMessages() {
+        return messages > 0;
+    }
+
+    @Override
     public long messagesLostBy(String topic, String field, String value) {
         return messages;
     }
