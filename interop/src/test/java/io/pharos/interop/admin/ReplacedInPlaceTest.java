@@ -10,6 +10,7 @@ import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.CommandRunner;
 import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
@@ -39,18 +40,7 @@ class ReplacedInPlaceTest {
 
     @Test
     void onlyGroupOfASecuredClusterIsTakenOverWithItsUsers() throws IOException {
-        String auth = "org.apache.rocketmq.auth.";
-        Broker broker = lab.broker(spec("broker-a")
-                .as(Broker.Kind.STOCK)
-                .with("authenticationEnabled", "true")
-                .with(
-                        "authenticationMetadataProvider",
-                        auth + "authentication.provider.LocalAuthenticationMetadataProvider")
-                .with("authorizationEnabled", "true")
-                .with(
-                        "authorizationMetadataProvider",
-                        auth + "authorization.provider.LocalAuthorizationMetadataProvider")
-                .with("innerClientAuthenticationCredentials", SERVERS));
+        Broker broker = lab.broker(securedApache());
         broker.awaitRegistered(nameServer);
         String servers = signedBy("servers");
         String shop = signedBy("shop");
@@ -70,6 +60,27 @@ class ReplacedInPlaceTest {
         run("produce orders after" + shop);
         assertThat(run("message find orders --from 1h" + servers)).containsSubsequence("before", "after");
         assertThat(attempt("topic delete orders --yes" + shop).exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void importReplacesTheUsersOfApachesSlavesToo() throws IOException {
+        Broker master = lab.broker(securedApache());
+        Broker slave = lab.broker(securedApache().slave(1));
+        List.of(master, slave).forEach(broker -> broker.awaitRegistered(nameServer));
+        String servers = signedBy("servers");
+        Path secret = Files.writeString(commands.directory().resolve("secret"), "shop-secret");
+        MqAdmin tools = lab.mqAdmin("servers", "servers-secret");
+        tools.mustSucceed(nameServer.address(), "createUser", "-u", "former", "-p", "secret", "-b", slave.address());
+        run("user create shop --secret-file " + secret + servers);
+        run("acl export users.json --broker broker-a" + servers);
+
+        assertThat(run("acl import users.json --replace --broker broker-a" + servers))
+                .containsSubsequence("slave " + slave.address(), "removed former");
+
+        assertThat(tools.run(nameServer.address(), "listUser", "-b", slave.address())
+                        .out())
+                .contains("shop")
+                .doesNotContain("former");
     }
 
     @Test
@@ -99,6 +110,21 @@ class ReplacedInPlaceTest {
                 .mapToObj(key -> producer.send(Message.of("orders", "m").withOrderingKey("key-" + key)))
                 .map(receipt -> receipt.queue().brokerName())
                 .toList();
+    }
+
+    private BrokerSpec securedApache() {
+        String auth = "org.apache.rocketmq.auth.";
+        return spec("broker-a")
+                .as(Broker.Kind.STOCK)
+                .with("authenticationEnabled", "true")
+                .with(
+                        "authenticationMetadataProvider",
+                        auth + "authentication.provider.LocalAuthenticationMetadataProvider")
+                .with("authorizationEnabled", "true")
+                .with(
+                        "authorizationMetadataProvider",
+                        auth + "authorization.provider.LocalAuthorizationMetadataProvider")
+                .with("innerClientAuthenticationCredentials", SERVERS);
     }
 
     /** Each revive queue adds seconds to a stop of Apache RocketMQ. */

@@ -1,5 +1,7 @@
 package io.pharos.admin.internal.access;
 
+import io.pharos.admin.internal.cluster.ApacheFeatures;
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Scope;
@@ -29,7 +31,23 @@ public record UserReplacement(AdminClient client, List<UserDetails> users, Strin
         return ChangeExecutor.run(ChangePlan.of(
                 ChangePlan.Kind.REVOKING,
                 present,
-                (broker, before) -> Step.of(() -> replace(BrokerUsers.of(broker), before))));
+                (broker, before) -> Step.of(() -> replace(BrokerUsers.of(broker), before) + replaceOnSlaves(broker))));
+    }
+
+    /** Apache RocketMQ does not replicate users, and its slaves serve consumers. */
+    private String replaceOnSlaves(BrokerClient master) {
+        if (master.ref().slaves().isEmpty() || !ApacheFeatures.isApache(master.config())) {
+            return "";
+        }
+        StringBuilder outcome = new StringBuilder();
+        for (String address : master.ref().slaves()) {
+            BrokerClient slave = BrokerClient.at(client, master.name(), address);
+            if (ApacheFeatures.isApache(slave.config())) {
+                BrokerUsers target = BrokerUsers.of(slave);
+                outcome.append("; slave ").append(address).append(": ").append(replace(target, target.list()));
+            }
+        }
+        return outcome.toString();
     }
 
     private String replace(BrokerUsers target, List<UserDetails> before) {
