@@ -119,6 +119,19 @@ final class DriftChecks {
                 : "";
     }
 
+    /** A shorter retention would delete messages. */
+    private static String proposal(String key, String changed, List<Report> masters) {
+        if (!key.equals("fileReservedTime")) {
+            return changed;
+        }
+        return Long.toString(masters.stream()
+                .map(Report::config)
+                .filter(config -> config.has(key))
+                .mapToLong(config -> config.number(key))
+                .max()
+                .orElseThrow());
+    }
+
     private static List<Finding> settings(String cluster, List<Report> masters) {
         Map<String, String> changed = new TreeMap<>();
         masters.forEach(master -> master.runtime().changedSettings().stream()
@@ -136,8 +149,8 @@ final class DriftChecks {
                             Finding.Check.DRIFT,
                             key,
                             "the setting differs between broker groups: " + difference,
-                            "run 'pharos config set " + key + "=" + value + " --cluster " + cluster
-                                    + "', or the same with another value" + riskOf(key))));
+                            "run 'pharos config set " + key + "=" + proposal(key, value, masters) + " --cluster "
+                                    + cluster + "', or the same with another value" + riskOf(key))));
         });
         return findings;
     }

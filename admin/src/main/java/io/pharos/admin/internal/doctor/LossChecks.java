@@ -74,7 +74,7 @@ final class LossChecks {
         String delay = backlog.forSpace()
                 ? "free disk space, or run 'pharos config set cleanFileForciblyEnable=false', after which a full disk rejects sends instead"
                 : "run 'pharos topic update " + backlog.topic() + " --retention "
-                        + ReserveTime.format(2 * backlog.retentionHours()) + "', which needs more storage";
+                        + ReserveTime.format(longerRetention(backlog)) + "', which needs more storage";
         String remedy = backlog.hasConsumers()
                 ? "let it catch up (see 'pharos group describe " + group + "'); to gain time, " + delay
                 : "start its consumers; to gain time, " + delay
@@ -89,9 +89,17 @@ final class LossChecks {
                 .inTopic(backlog.topic());
     }
 
+    /** In hours. Messages outlive the broker's retention until their segment is deleted, but not that of a topic. */
+    private static long longerRetention(GetLosses.Backlog backlog) {
+        long overdueHours = backlog.leftMillis() >= 0
+                ? 0
+                : Duration.ofMillis(-backlog.leftMillis()).toHours() + 1;
+        return overdueHours + 2 * backlog.retentionHours();
+    }
+
     private static String timeLeft(long millis) {
         Duration left = Duration.ofMillis(millis);
-        if (left.toMinutes() == 0) {
+        if (left.toMinutes() <= 0) {
             return "can be deleted at any moment";
         }
         return "expires in " + (left.toHours() >= 2 ? left.toHours() + " h" : left.toMinutes() + " min");

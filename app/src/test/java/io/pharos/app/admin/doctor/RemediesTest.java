@@ -108,6 +108,12 @@ class RemediesTest {
                         () -> ok("config set fileReservedTime=720 -b a -y"),
                         () -> assertThat(broker("b").config().number("fileReservedTime"))
                                 .isEqualTo(720)),
+                new Row(
+                        "fileReservedTime is",
+                        "config set",
+                        () -> ok("config set fileReservedTime=24 -b a -y"),
+                        () -> assertThat(broker("b").config().number("fileReservedTime"))
+                                .isEqualTo(720)),
                 new Row("[drift] orders", "topic update", () -> ok("topic update orders --permission r -b b")),
                 new Row("[drift] billing", "group update", () -> ok("group update billing --max-retries 9 -b b")),
                 new Row(

@@ -117,6 +117,17 @@ class StorageCommandsTest {
     }
 
     @Test
+    void retentionThatDoctorProposesKeepsMessagesThatAreLongOverdue() throws Exception {
+        try (ReplicaRig rig = new ReplicaRig(directory, 1, "enableControllerMode=false")) {
+            startWithUnreadMessages(rig, "");
+            rig.advanceClock(Duration.ofHours(200).plusMinutes(30));
+            rig.send(1, "filler", 3, 400_000);
+
+            assertThat(rig.run("doctor")).contains("at any moment", "'pharos topic update orders --retention 273h'");
+        }
+    }
+
+    @Test
     void doctorWarnsOfUnreadMessagesInTheTierByTheirTopicsRetention() throws Exception {
         try (ReplicaRig rig = new ReplicaRig(
                 directory,

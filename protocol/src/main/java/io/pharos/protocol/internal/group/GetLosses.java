@@ -40,7 +40,7 @@ public record GetLosses() implements HeaderRequest {
      * A group's unread messages in a topic, of which the oldest will soon be deleted.
      *
      * @param forSpace whether the disk's usage deletes them, and not their age
-     * @param leftMillis the time until the oldest expires; 0 if it has, or with {@code forSpace}
+     * @param leftMillis the time until the oldest expires; negative if it has, and 0 with {@code forSpace}
      */
     public record Backlog(
             String group,

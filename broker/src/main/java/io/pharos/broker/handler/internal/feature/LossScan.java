@@ -139,7 +139,7 @@ final class LossScan {
                     owed.stream().mapToLong(Queue::unconsumed).sum(),
                     isRunning,
                     forSpace,
-                    forSpace ? 0 : Math.max(0, leftMillis),
+                    forSpace ? 0 : leftMillis,
                     ReserveTime.toHours(keepMillis)));
         }
     }

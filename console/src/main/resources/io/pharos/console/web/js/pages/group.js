@@ -172,7 +172,7 @@ function summary(group, complete) {
 function describeRisk({ topic, messages, forSpace, leftMillis }) {
     const unread = number(messages);
     if (forSpace) return t("{0}: the oldest of {1} will be deleted as the disk fills.", topic, unread);
-    if (leftMillis === 0) return t("{0}: the oldest of {1} can be deleted at any moment.", topic, unread);
+    if (leftMillis <= 0) return t("{0}: the oldest of {1} can be deleted at any moment.", topic, unread);
     return t("{0}: the oldest of {1} expires in {2}.", topic, unread, duration(leftMillis));
 }
 
