@@ -205,7 +205,10 @@ final class HeldPulls {
             if (throttled || paused || awaitsHandover) {
                 return false;
             }
-            if (offset == nextOffset - 1 && lastTagsCode.isPresent() && !tags.matches(lastTagsCode.getAsLong())) {
+            if (offset == nextOffset - 1
+                    && lastTagsCode.isPresent()
+                    && !tags.matches(lastTagsCode.getAsLong())
+                    && !polls.source().hasBarriers(request.topic())) {
                 offset = nextOffset;
             }
             return offset < nextOffset;

@@ -822,4 +822,46 @@ class KeyMovesTest {
             await().until(() -> received.contains("second"));
         }
     }
+
+    @Test
+    void longPollDoesNotPassABarrierWithAMessageThatItsFilterRejects() throws Exception {
+        start("-q 1");
+        BrokerClient target = brokers.get("broker-b");
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        CompletableFuture<Void> finishFirst = new CompletableFuture<>();
+        try (PharosClient client =
+                PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect()) {
+            var producer = client.producer().sendTimeout(LONG).start();
+            producer.send(Message.of("orders", "first").withOrderingKey("0").withTag("A"));
+            producer.send(Message.of("orders", "other").withOrderingKey("1").withTag("A"));
+            var unused = client.consumer("shipping")
+                    .subscribe("orders", "A")
+                    .startFrom(StartPosition.EARLIEST)
+                    .threads(2)
+                    .listenInOrder(message -> {
+                        received.add(message.text());
+                        if (message.text().equals("first")) {
+                            finishFirst.join();
+                        }
+                    });
+            try {
+                await().until(() -> received.size() == 2);
+                new KeyMoves(cluster.newClient()).leave("broker-a");
+                producer.send(
+                        Message.of("orders", "rejected").withOrderingKey("0").withTag("B"));
+                producer.send(
+                        Message.of("orders", "second").withOrderingKey("0").withTag("A"));
+
+                await().until(() -> received.contains("second")
+                        || !target.read(new GetSlots("orders"), GetSlots::decodeStatus)
+                                .get(0)
+                                .waits()
+                                .isEmpty());
+                assertThat(received).doesNotContain("second");
+            } finally {
+                finishFirst.complete(null);
+            }
+            await().until(() -> received.contains("second"));
+        }
+    }
 }

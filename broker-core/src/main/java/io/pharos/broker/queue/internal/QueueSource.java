@@ -55,6 +55,11 @@ public interface QueueSource {
         return wallMillis;
     }
 
+    /** Whether a read of a topic may have to stop before a message, even one that its filter rejects. */
+    default boolean hasBarriers(String topic) {
+        return false;
+    }
+
     /** Whether a group's last read has stopped at an offset before the queue's end. Its long polls are woken when that ends. */
     default boolean isWaiting(String group, String topic, int queueId, long offset) {
         return false;

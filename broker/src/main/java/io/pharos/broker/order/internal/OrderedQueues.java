@@ -121,6 +121,11 @@ public final class OrderedQueues extends WaitingQueues {
     }
 
     @Override
+    public boolean hasBarriers(String topic) {
+        return !table.of(topic).isEmpty();
+    }
+
+    @Override
     public @Nullable HeldKeys heldKeys(String group, String topic) {
         return barriers.heldKeys(topic, group);
     }
