@@ -809,12 +809,7 @@ class KeyMovesTest {
                 others.join();
                 producer.send(Message.of("orders", "second").withOrderingKey("0"));
 
-                await().until(() -> received.contains("second")
-                        || !target.read(new GetSlots("orders"), GetSlots::decodeStatus)
-                                .get(0)
-                                .waits()
-                                .isEmpty());
-                assertThat(received).doesNotContain("second");
+                assertSecondWaits(target, received);
             } finally {
                 hasMoved.set(true);
                 finishFirst.complete(null);
@@ -852,16 +847,20 @@ class KeyMovesTest {
                 producer.send(
                         Message.of("orders", "second").withOrderingKey("0").withTag("A"));
 
-                await().until(() -> received.contains("second")
-                        || !target.read(new GetSlots("orders"), GetSlots::decodeStatus)
-                                .get(0)
-                                .waits()
-                                .isEmpty());
-                assertThat(received).doesNotContain("second");
+                assertSecondWaits(target, received);
             } finally {
                 finishFirst.complete(null);
             }
             await().until(() -> received.contains("second"));
         }
+    }
+
+    private static void assertSecondWaits(BrokerClient target, Set<String> received) {
+        await().until(() -> received.contains("second")
+                || !target.read(new GetSlots("orders"), GetSlots::decodeStatus)
+                        .get(0)
+                        .waits()
+                        .isEmpty());
+        assertThat(received).doesNotContain("second");
     }
 }
