@@ -34,20 +34,38 @@ public final class RemoteWaits {
     }
 
     /** A policy for one thread that never waits, and sends a limited number of requests for later attempts. */
-    public static Policy never(int maxRequests) {
-        return new Policy() {
-            private int requests;
+    public static final class Never implements Policy {
+        private int requestsLeft;
+        private int refusals;
 
-            @Override
-            public boolean tryBegin() {
+        private Never(int maxRequests) {
+            requestsLeft = maxRequests;
+        }
+
+        @Override
+        public boolean tryBegin() {
+            refusals++;
+            return false;
+        }
+
+        @Override
+        public boolean tryRequest() {
+            if (requestsLeft == 0) {
+                refusals++;
                 return false;
             }
+            requestsLeft--;
+            return true;
+        }
 
-            @Override
-            public boolean tryRequest() {
-                return requests++ < maxRequests;
-            }
-        };
+        /** How many reads have gone without their response. */
+        public int refusals() {
+            return refusals;
+        }
+    }
+
+    public static Never never(int maxRequests) {
+        return new Never(maxRequests);
     }
 
     public static Policy current() {

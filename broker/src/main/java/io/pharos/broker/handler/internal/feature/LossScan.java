@@ -57,6 +57,7 @@ final class LossScan {
     private final List<GetLosses.Backlog> backlogs = new ArrayList<>();
     private final List<GetLosses.Letters> letters = new ArrayList<>();
     private final SortedSet<String> abandoned = new TreeSet<>();
+    private final RemoteWaits.Never waits = RemoteWaits.never(MAX_DOWNLOADS);
     private int pending;
 
     LossScan(MessageStore store, RetentionPolicy retention, GroupLag lag, Predicate<String> hasConsumers) {
@@ -72,7 +73,7 @@ final class LossScan {
 
     /** Checks the groups' backlogs in the selected topics. The most urgent come first. */
     GetLosses.Answer run(Iterable<String> groups, Predicate<String> topics) {
-        RemoteWaits.run(RemoteWaits.never(MAX_DOWNLOADS), () -> {
+        RemoteWaits.run(waits, () -> {
             for (String group : groups) {
                 if (!BrokerMetrics.isSystemGroup(group)) {
                     attempt(group, () -> checkLetters(group, topics));
@@ -96,14 +97,15 @@ final class LossScan {
         void run() throws IOException;
     }
 
-    /** A failing disk or bucket has findings of its own. */
+    /** A failing disk or bucket has findings of its own. A read of a store time does not throw if its download is pending. */
     private void attempt(String group, Check check) {
+        int refusalsBefore = waits.refusals();
         try {
             check.run();
         } catch (IOException | UncheckedIOException failure) {
-            pending += RemoteWaits.isPending(failure) ? 1 : 0;
             LOG.debug("losses not checked group=[{}]", Quoted.bounded(group), failure);
         }
+        pending += waits.refusals() > refusalsBefore ? 1 : 0;
     }
 
     private void checkBacklog(String group, String topic) throws IOException {
