@@ -2,6 +2,7 @@ package io.pharos.nameserver.route;
 
 import io.pharos.protocol.internal.order.SlotPlans;
 import io.pharos.protocol.internal.order.Slots;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -15,6 +16,11 @@ sealed interface QueueOrder {
      */
     @Nullable
     String textFor(RouteDecision decision);
+
+    /** As {@link #textFor}, for a response that has only the {@link #offeredIn offered} queues. */
+    default @Nullable String narrowedTextFor(RouteDecision decision) {
+        return textFor(decision);
+    }
 
     /** The only queues that a response offers to producers which follow routes, by broker group; null for all writable ones. */
     default @Nullable Map<String, Integer> offeredIn(RouteDecision decision) {
@@ -49,6 +55,21 @@ sealed interface QueueOrder {
             return slots.isPlain() || writable.isEmpty()
                     ? null
                     : SlotPlans.confine(slots, writable, writable.keySet()).routeText();
+        }
+
+        /**
+         * A selector may pick a queue by its index, so the one in which keys gather is listed once for each writable queue. A producer
+         * that ignores the field, or drops its repeats, finds the same queue.
+         */
+        @Override
+        public @Nullable String narrowedTextFor(RouteDecision decision) {
+            long writable = decision.writableQueues().values().stream()
+                    .mapToLong(Integer::longValue)
+                    .sum();
+            return slots.places().size() == 1 && writable > 1
+                    ? String.join(
+                            ";", Collections.nCopies((int) Math.min(writable, Slots.MAX_SLOTS), slots.routeText()))
+                    : null;
         }
 
         @Override

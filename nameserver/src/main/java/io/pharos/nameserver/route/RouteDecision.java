@@ -100,7 +100,8 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
                 }
             }
         }
-        return new TopicRoute(brokers, queues, filters, orderConf(), mappings(), reservedQueues);
+        String listed = order == null || offered == null ? orderConf() : order.narrowedTextFor(this);
+        return new TopicRoute(brokers, queues, filters, listed, mappings(), reservedQueues);
     }
 
     /** The {@code orderTopicConf} of the response; null for none. */

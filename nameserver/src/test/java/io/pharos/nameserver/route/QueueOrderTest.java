@@ -119,7 +119,11 @@ class QueueOrderTest {
     void routeOffersOnlyTheQueueInWhichKeysGatherUnlessThatIsUnusable(Outage outage) {
         start("b:1", Map.of());
         assertThat(route(false)).isNotEqualTo(route(true));
-        assertThat(order()).isEmpty();
+        assertThat(order().split(";", -1))
+                .as("for selectors by index")
+                .hasSize(12)
+                .containsOnly("b:1");
+        assertThat(route(true)).doesNotContain(" order ");
 
         cause(outage);
 

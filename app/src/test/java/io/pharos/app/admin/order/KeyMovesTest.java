@@ -54,6 +54,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -142,8 +143,9 @@ class KeyMovesTest {
     /** The queues to which Apache RocketMQ's producers send. */
     private Map<String, Integer> offeredQueues() {
         TopicRoute route = OrderedLoad.routeForApache(brokers.get("broker-b").client(), "orders");
-        assertThat(route.orderTopicConf()).isNull();
-        return new KeyLayout().update(route, 0);
+        Route read = Route.of("orders", route);
+        assertThat(Set.copyOf(read.fixedOrder())).isIn(Set.of(), Set.copyOf(read.writable()));
+        return read.writable().stream().collect(Collectors.toMap(MessageQueue::brokerName, queue -> 1, Integer::sum));
     }
 
     @Test
