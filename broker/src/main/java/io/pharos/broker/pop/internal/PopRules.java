@@ -35,6 +35,11 @@ public interface PopRules {
         return true;
     }
 
+    /** Whether an operator has set a group's request mode for a topic to pull. */
+    default boolean isSetToPull(String group, String topic) {
+        return false;
+    }
+
     default PullOwners pullOwners() {
         return PullOwners.NONE;
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -179,16 +180,13 @@ final class Poppers {
         }
     }
 
-    /** The consumer on a connection has changed to pull, and ignores the responses to its open pops. */
-    void changedToPull(GroupTopic key, long connectionId) {
+    /** Some consumers have changed to pull, and ignore the responses to their open pops. */
+    void changedToPull(GroupTopic key, Predicate<Holder> hasChanged) {
         Topic topic = topics.get(key);
         if (topic != null) {
             synchronized (topic) {
                 int before = topic.poppers.size();
-                topic.poppers
-                        .values()
-                        .removeIf(popper -> popper.holder != null
-                                && popper.holder.connection().id() == connectionId);
+                topic.poppers.values().removeIf(popper -> popper.holder != null && hasChanged.test(popper.holder));
                 size.addAndGet(topic.poppers.size() - before);
             }
         }

@@ -62,13 +62,17 @@ final class Puller {
     /** Its last commit, or else the offset of its first pull. */
     private long lastCommit = NONE;
 
+    /** Whether its last commit may have gone to the broker before a restart. */
+    private boolean hasUnknownCommit;
+
     /** Whether it has gone back on purpose, and so wants finished messages too. */
     private boolean isReplaying;
 
     private boolean isReported;
 
-    Puller(Connection connection, long nowNanos) {
+    Puller(Connection connection, boolean isReconnecting, long nowNanos) {
         this.connection = connection;
+        hasUnknownCommit = isReconnecting;
         askedNanos = nowNanos;
         claimedUntilNanos = nowNanos + SILENCE_NANOS;
     }
@@ -135,9 +139,9 @@ final class Puller {
         }
     }
 
-    /** Whether a commit is known to repeat or continue its own position. */
+    /** Whether a commit repeats or continues its own position, as far as that is known. */
     boolean continuesAt(long offset) {
-        return offset >= lastCommit;
+        return hasUnknownCommit || offset >= lastCommit;
     }
 
     /** Whether a commit can be the start that it has looked up, which clients repeat until they have a message. */
@@ -156,6 +160,7 @@ final class Puller {
             claimedUntilNanos = nowNanos + SILENCE_NANOS;
         }
         lastCommit = offset;
+        hasUnknownCommit = false;
     }
 
     private boolean hasUnfinished() {

@@ -11,6 +11,7 @@ import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.store.QueueName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,7 +199,8 @@ public final class QueueHandover implements Handover {
             return null;
         }
         GroupQueue queue = queueOf(caller);
-        Puller puller = new Puller(caller.connection(), clock.monotonicNanos());
+        Puller puller =
+                new Puller(caller.connection(), owners().isReconnecting(caller.group()), clock.monotonicNanos());
         List<Puller> all = queues.compute(queue, (same, known) -> {
             List<Puller> pullers = known == null ? new ArrayList<>(1) : known;
             synchronized (pullers) {
@@ -224,13 +226,22 @@ public final class QueueHandover implements Handover {
         boolean isBelowGroup = maySeek && offset < offsets.committed(entry.queue);
         synchronized (entry.all) {
             if (caller.clientId() != null && entry.puller.state() != Puller.State.READING) {
-                poppers.changedToPull(
-                        entry.queue.groupTopic(), caller.connection().id());
+                poppers.changedToPull(entry.queue.groupTopic(), popper -> hasChangedToPull(popper, caller));
             }
             boolean isAdmitted = tryTake(entry, caller);
             entry.puller.pulling(offset, isBelowGroup, holdMillis, clock.monotonicNanos());
             return isAdmitted;
         }
+    }
+
+    /** After {@code mqadmin setConsumeMode}, all of Apache RocketMQ's remoting members change, but each pulls from only some brokers. */
+    private boolean hasChangedToPull(Holder popper, Caller puller) {
+        long connectionId = popper.connection().id();
+        return connectionId == puller.connection().id()
+                || (popper.kind() == Holder.Kind.PUSH
+                        && !(popper.connection() instanceof VerifiedConnection)
+                        && rules.isSetToPull(puller.group(), puller.topic())
+                        && owners().isMember(puller.group(), connectionId));
     }
 
     private boolean tryTake(Entry entry, Caller caller) {

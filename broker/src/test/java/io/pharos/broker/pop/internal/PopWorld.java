@@ -64,6 +64,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     int brokerRank;
     boolean isTopicOrdered;
     PullOwners owners = PullOwners.NONE;
+    boolean isSetToPull;
     GroupConfig group = GroupConfig.of(GROUP);
 
     private final MasterLog offsetLog;
@@ -281,6 +282,11 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     @Override
     public GroupConfig settingsOf(String name) {
         return group;
+    }
+
+    @Override
+    public boolean isSetToPull(String group, String topic) {
+        return isSetToPull;
     }
 
     @Override

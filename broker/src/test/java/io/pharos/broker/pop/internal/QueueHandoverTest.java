@@ -404,6 +404,36 @@ class QueueHandoverTest {
         assertThat(member.pull(32)).containsExactly(2L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void changeOfTheRequestModeWaitsForNoMemberThatPullsElsewhere(boolean isSetToPull) {
+        Consumer here = pulls.join(PUSH);
+        Consumer elsewhere = pulls.join(PUSH);
+        send("a");
+        assertThat(idsOf(world.pop(new Holder("elsewhere", Holder.Kind.PUSH, elsewhere.connection), 0, 32, 0)
+                        .join()))
+                .containsExactly("0/0");
+
+        world.isSetToPull = isSetToPull;
+
+        assertThat(here.pull(32)).isEqualTo(isSetToPull ? List.of(0L) : List.of());
+    }
+
+    @Test
+    void repeatedStartOffsetRewindsNothingAfterARestart() {
+        send("abc");
+        popAndAck();
+        pulls.pass(15);
+        pulls.hasJustRestarted = true;
+        Consumer returned = pulls.join(LITE_PULL);
+
+        assertThat(returned.pull(32)).isEmpty();
+        returned.commit(1);
+        returned.commit(1);
+
+        assertThat(pulls.groupOffset()).isEqualTo(3);
+    }
+
     @Test
     void toolsAndBroadcastsNeitherWaitNorHoldUpPops() {
         Consumer stranger = pulls.connect();

@@ -336,6 +336,12 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     }
 
     @Override
+    public boolean isSetToPull(String group, String topic) {
+        SetRequestMode mode = modes.find(group, topic);
+        return mode != null && !mode.pop();
+    }
+
+    @Override
     public PullOwners pullOwners() {
         return clients.owners();
     }
