@@ -27,6 +27,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker's part in the way back. The module interop runs it with Apache RocketMQ itself. */
@@ -92,6 +93,7 @@ class WayBackTest {
 
             assertThat(report(rig).prepared()).isEqualTo(!hasApacheRun);
             assertThat(rig.stat("timerCongestNum")).isEqualTo(2);
+            assertThat(folder.resolve("timers")).isDirectoryNotContaining("glob:**/lost-*");
             rig.advance(Duration.ofHours(3));
             rig.awaitBodies(TOPIC, "later", "latest");
         }
@@ -177,6 +179,20 @@ class WayBackTest {
             update(rig, "maxMessageSize=2000000");
             rig.restart(() -> Files.writeString(folder.resolve("lock"), lock));
             assertThat(config(rig)).contains("maxMessageSize=2000000");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, true", "4, 3, false", "48, 60, false"})
+    void timerThatOutlastsAShortRetentionIsALoss(int retentionHours, int delayHours, boolean isLost) throws Exception {
+        try (DeferredRig rig = new DeferredRig(folder)) {
+            update(rig, "fileReservedTime=" + retentionHours);
+            rig.send("later", "TIMER_DELAY_SEC=" + Duration.ofHours(delayHours).toSeconds());
+
+            assertThat(report(rig).findings())
+                    .filteredOn(found -> found.kind() == GetWayBack.Kind.LOSS)
+                    .filteredOn(found -> found.text().contains("timed messages"))
+                    .hasSize(isLost ? 1 : 0);
         }
     }
 

@@ -12,6 +12,8 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.MessageStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,20 @@ import java.util.Map;
 public record TimerHandBack(MessageStore store, StateWriter state, TimerTable table, Timers timers) {
     private static final String ROLL_TIMES = "TIMER_ROLL_TIMES";
     private static final long SLOT_MILLIS = 1_000;
+
+    /** Apache RocketMQ keeps a timer's message in the commit log, and stores it anew this often. Source: {@code timerRollWindowSlot}. */
+    private static final Duration ROLL_WINDOW = Duration.ofDays(2);
+
+    /** Whether this retention would delete a pending timer's message at Apache RocketMQ. May read from disk. */
+    public boolean losesTimers(Duration retention, long nowMillis) {
+        try {
+            return retention.compareTo(ROLL_WINDOW) < 0
+                    && !table.listWithClaimed(new TimerKey(nowMillis + retention.toMillis(), 0))
+                            .isEmpty();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
 
     /** Apache RocketMQ's timer files must have been retired, so that it reads only what this appends. */
     public void run(ApacheDestination destination) {
@@ -83,6 +99,6 @@ public record TimerHandBack(MessageStore store, StateWriter state, TimerTable ta
             }
             page = table.listWithClaimed(page.get(page.size() - 1).key().next());
         }
-        table.restore(null);
+        table.importAgain();
     }
 }

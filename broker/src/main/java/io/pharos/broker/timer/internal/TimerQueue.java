@@ -366,9 +366,14 @@ final class TimerQueue implements Closeable {
 
     /** Replaces the queue with a snapshot, or empties it if that is null. */
     synchronized void restore(@Nullable Decoder snapshot) throws IOException {
+        restore(snapshot, snapshot != null);
+    }
+
+    /** {@code mayDelete} says that the files which the snapshot does not name are redundant. */
+    synchronized void restore(@Nullable Decoder snapshot, boolean mayDelete) throws IOException {
         close();
         Set<Path> unnamed = new HashSet<>(FileOps.system().list(directory));
-        boolean isComplete = snapshot != null;
+        boolean isComplete = mayDelete;
         nextNumber = snapshot == null ? 0 : snapshot.int64();
         for (int left = snapshot == null ? 0 : snapshot.int32(); snapshot != null && left > 0; left--) {
             Path file = directory.resolve(PREFIX + snapshot.int64());

@@ -404,6 +404,14 @@ public final class TimerTable implements StateComponent, Closeable {
         }
     }
 
+    /** Replaces all timers with those in Apache RocketMQ's files. */
+    void importAgain() throws IOException {
+        synchronized (queue) {
+            queue.restore(null, true);
+            restore(null);
+        }
+    }
+
     private byte[] encodeCounts() {
         Encoder out = FORMAT.encoder();
         out.bool(hasApacheTimers);

@@ -152,6 +152,12 @@ public final class TimersFeature implements Feature {
                         () -> settings.enabled() || pending.size() == 0
                                 ? List.of()
                                 : List.of("the timed messages; set timerWheelEnable=true"))
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> handBack.losesTimers(config.live().retention().keep(), clock.wallMillis())
+                                ? List.of("the timed messages that are due later than fileReservedTime from now;"
+                                        + " set it to 48 or more")
+                                : List.of())
                 .naming(() -> pending.countByTopic().keySet())
                 .handingOver(() -> {
                     ApacheTimers.retire(storage.store(), clock.wallMillis());
