@@ -12,6 +12,7 @@ import io.pharos.broker.frontend.internal.call.Failures;
 import io.pharos.broker.frontend.internal.message.MessageBuilder;
 import io.pharos.broker.frontend.internal.receive.ReadableBrokers;
 import io.pharos.broker.frontend.internal.receive.TopicReceives;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -133,6 +134,11 @@ final class HttpApi {
             Target target, HttpHeaders headers, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
         Operation operation = target.operation();
         try {
+            Credential user = caller.credential();
+            if (user != null && (operation.storesMessages() || operation == Operation.RECEIVE)) {
+                // The broker to which a request is forwarded cannot count its connection.
+                core.connectionLimit().admit(user.accessKey(), caller);
+            }
             CompletableFuture<Response> response = switch (operation) {
                 case SEND -> producing.send(target.topic(), headers, body, caller);
                 case BATCH -> producing.batch(target.topic(), body, caller);

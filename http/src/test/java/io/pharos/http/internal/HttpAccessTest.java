@@ -41,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -188,6 +189,28 @@ class HttpAccessTest {
                     .refused(TOO_MANY_REQUESTS, "quota")
                     .storedNothing();
         }
+    }
+
+    @Test
+    void connectionCountsAtTheBrokerThatForwardsItsRequests() {
+        addUser("connected", AclAction.PUB, AclAction.SUB);
+        asRoot(
+                cluster.broker("a-1"),
+                new SetQuota(new Quota(QuotaSubject.user("connected"), Map.of(Limit.CONNECTIONS, 1L))));
+        ApiClient forwarding = brokers.get(0).as("connected", SECRET);
+
+        // A waiting receive occupies its connection, so the other one needs a second.
+        List<CompletableFuture<Reply>> receives = List.of(
+                forwarding.post(Operation.RECEIVE, "workers", "connected", "{'waitSeconds':20}"),
+                forwarding.post(Operation.RECEIVE, "workers", "connected", "{'waitSeconds':20}"));
+
+        receives.get(0).applyToEither(receives.get(1), first -> first).join().refused(TOO_MANY_REQUESTS, "quota");
+        brokers.get(1).as("connected", SECRET).send("connected", "x").ok();
+        assertThat(receives)
+                .map(CompletableFuture::join)
+                .filteredOn(reply -> reply.status() == 200)
+                .flatMap(Reply::texts)
+                .containsExactly("x");
     }
 
     @Test

@@ -232,8 +232,10 @@ class HttpApiTest {
         try (Producer producer = client.producer().compression(Compression.ZSTD).start();
                 PopConsumer consumer =
                         client.consumer("cross-java").subscribe("cross").startPopping()) {
-            String id = producer.send(
-                            Message.of("cross", text).withKeys("k1", "k2").withProperty("n", "1"))
+            String id = producer.send(Message.of("cross", text)
+                            .withKeys("k1", "k2")
+                            .withProperty("n", "1")
+                            .withProperty("trace", "a\n\tb"))
                     .messageId();
             JsonNode received = a.receive("cross", "cross", 1).get(0);
             assertThat(received.get("id").asText()).isEqualTo(id);

@@ -78,6 +78,8 @@ public interface BrokerCore {
 
     BatchQuota batchQuota();
 
+    ConnectionLimit connectionLimit();
+
     TraceWriter traces();
 
     EnteringClients enteringClients();

@@ -4,10 +4,10 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Exchange;
 import io.pharos.remoting.internal.PausableConnection;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Limits the connections over which a user sends and consumes. Thread-safe. */
 public final class ConnectionQuota {
@@ -23,9 +23,8 @@ public final class ConnectionQuota {
     }
 
     /** Throws {@link RequestFailed} if the connection is one too many, unless the request is one-way. */
-    public void admit(Exchange exchange) {
-        Usage user = usages.ofUser(exchange.credential());
-        Connection connection = exchange.connection();
+    public void admit(@Nullable String name, Connection connection, boolean isOneWay) {
+        Usage user = usages.ofUser(name);
         long id = connection.id();
         if (user == null || user.limit(Limit.CONNECTIONS) == Limit.UNLIMITED || user.hasConnection(id)) {
             return;
@@ -34,9 +33,7 @@ public final class ConnectionQuota {
                 connection instanceof PausableConnection ? connection::isOpen : () -> isOpenGrpc.test(id);
         // A relayed or forwarded request has no open connection here. The broker that its client is connected to counts
         // it.
-        if (isOpen.getAsBoolean()
-                && !user.addConnection(id, isOpen)
-                && !exchange.command().isOneWay()) {
+        if (isOpen.getAsBoolean() && !user.addConnection(id, isOpen) && !isOneWay) {
             stats.rejected(user, Limit.CONNECTIONS);
             throw new RequestFailed(
                     ResponseCode.SYSTEM_BUSY,

@@ -20,6 +20,7 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BatchQuota;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.ConnectionLimit;
 import io.pharos.broker.frontend.internal.EnteringClients;
 import io.pharos.broker.frontend.internal.RenewLease;
 import io.pharos.broker.frontend.internal.TraceWriter;
@@ -92,6 +93,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     private final @Nullable Gate clientGate;
     private final NameServers nameServers;
     private final ExtensionPoint<BatchQuota> batchQuota = new ExtensionPoint<>(BatchQuota.class);
+    private final ExtensionPoint<ConnectionLimit> connectionLimit = new ExtensionPoint<>(ConnectionLimit.class);
     private volatile int grpcPort;
     private volatile CompletableFuture<?> grpcServing = CompletableFuture.completedFuture(null);
     private volatile Runnable stopGrpc = () -> {};
@@ -168,6 +170,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                     return Reply.OK;
                 }));
         broker.extensionPoint(batchQuota);
+        broker.extensionPoint(connectionLimit);
         broker.onStop(StopStage.DISCONNECT, report -> {
             stopHttp.run();
             stopGrpc.run();
@@ -294,6 +297,11 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     @Override
     public BatchQuota batchQuota() {
         return batchQuota.orElse((user, topic, messages, bytes, isHere) -> {});
+    }
+
+    @Override
+    public ConnectionLimit connectionLimit() {
+        return connectionLimit.orElse((user, connection) -> {});
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.pharos.broker.frontend.internal.message;
 
 import io.pharos.broker.frontend.internal.message.InvalidInput.Part;
 import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageProperties;
@@ -56,7 +57,7 @@ public final class MessageBuilder {
             if (ReservedProperties.isReserved(name)) {
                 throw new InvalidInput(Part.PROPERTY, "the property name " + name + " is reserved; use another");
             }
-            add(name, plain(property.getValue(), Part.PROPERTY, "a property value"));
+            add(name, propertyValue(name, property.getValue()));
             bytes += utf8Length(name) + utf8Length(property.getValue());
         }
         idempotencyKey = userProperties.get(Deduplication.IDEMPOTENCY_KEY);
@@ -130,9 +131,26 @@ public final class MessageBuilder {
         return plain(text, part, what);
     }
 
+    /** The Java clients store such values, and a worker may send on what it has received. */
+    private static String propertyValue(String name, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (isControl(text.charAt(i)) && "\t\n\r".indexOf(text.charAt(i)) < 0) {
+                throw new InvalidInput(
+                        Part.PROPERTY,
+                        "the value of the property " + Quoted.bounded(name)
+                                + " must not contain control characters other than tabs and line breaks");
+            }
+        }
+        return text;
+    }
+
+    private static boolean isControl(char character) {
+        return character < ' ' || character == 0x7F;
+    }
+
     private static String plain(String text, Part part, String what) {
         for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) < ' ' || text.charAt(i) == 0x7F) {
+            if (isControl(text.charAt(i))) {
                 throw new InvalidInput(part, what + " must not contain control characters");
             }
         }

@@ -12,6 +12,7 @@ import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.BatchQuota;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.ConnectionLimit;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.memory.internal.MemoryPool;
 import io.pharos.broker.queue.internal.ReadLimits;
@@ -138,6 +139,7 @@ public final class QuotaFeature implements Feature {
         broker.stage(Stage.QUOTA, this::step);
         broker.extend(ReadLimits.class, groupReads);
         broker.extend(BatchQuota.class, sends::checkSends);
+        broker.extend(ConnectionLimit.class, (user, connection) -> connections.admit(user, connection, false));
         broker.onConfigure(this::configure);
         broker.metrics(metrics -> {
             shared.stats().register(metrics.server());
@@ -214,7 +216,10 @@ public final class QuotaFeature implements Feature {
         boolean sendsNew = request instanceof SendMessage send && !send.topic().startsWith(Names.RETRY);
         boolean startsWork = sendsNew || CONSUMING.contains(descriptor.spec());
         if (startsWork) {
-            connections.admit(exchange);
+            connections.admit(
+                    exchange.credential(),
+                    exchange.connection(),
+                    exchange.command().isOneWay());
         }
         // A request that a slave relays passes this stage again on the master, which counts it.
         boolean servedHere = descriptor.servedBy() == RequestDescriptor.ServedBy.ANY_REPLICA || role.isMaster();
