@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 
 /** Reads and changes the configuration of running servers. */
 public final class ConfigAdmin {
+    private static final String RETENTION = "fileReservedTime";
     private static final String NAME_SERVERS_KEY = "namesrvAddr";
 
     private static final Set<String> OWN_KEYS = Set.of(
@@ -66,8 +67,14 @@ public final class ConfigAdmin {
                 }));
         return ChangeExecutor.run(
                 changes.keySet().stream().allMatch(ConfigAdmin::isClusterWide)
-                        ? plan.sharing(Sharing.of(CatalogKind.SETTING).setting(changes.keySet()))
+                        ? plan.sharing(sharingOf(changes.keySet()))
                         : plan);
+    }
+
+    /** A group that is down must learn that the retention has changed before it expires messages. */
+    private static Sharing sharingOf(Set<String> keys) {
+        Sharing sharing = Sharing.of(CatalogKind.SETTING).setting(keys);
+        return keys.contains(RETENTION) ? sharing.about(RETENTION) : sharing;
     }
 
     private static String unreplicated(BrokerClient broker) {

@@ -38,6 +38,7 @@ import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.namesrv.PutKvConfig;
+import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
@@ -55,6 +56,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +77,9 @@ class CatalogTest {
             "autoCreateSubscriptionGroup=false",
             "initAuthenticationUser={\"username\":\"admin\",\"password\":\"admin-secret\"}",
             "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"servers-secret\"}");
+
+    private static final String ALL_HOURS =
+            IntStream.range(0, 24).mapToObj("%02d"::formatted).collect(Collectors.joining(";"));
 
     @TempDir
     private Path directory;
@@ -661,6 +667,46 @@ class CatalogTest {
 
         awaitEqual();
         assertThat(b.ranges("orders", 1)).containsExactly(new QueueRange(0, 1));
+    }
+
+    @Test
+    void longerDefaultRetentionKeepsTheMessagesOfAGroupThatReturnsAlone() throws Exception {
+        String[] settings = {"clockJumpHoldSeconds=0", "deleteWhen=" + ALL_HOURS, "cleanResourceInterval=100"};
+        ok("config set fileReservedTime=1 -y");
+        for (int i = 0; i < 4; i++) {
+            Messages.send(b, "orders", "x".repeat(400_000));
+        }
+        stopGroup("b");
+        ok("config set fileReservedTime=720 -y");
+        stopGroup("a");
+        cluster.advanceWallClock(Duration.ofHours(2));
+
+        startGroup("b", settings);
+        b.client().poller().pause(Duration.ofSeconds(2));
+        Messages.send(b, "orders", "still served");
+        startGroup("a");
+
+        awaitEqual();
+        assertThat(b.config().number("fileReservedTime")).isEqualTo(720);
+        assertThat(b.ranges("orders", 1)).containsExactly(new QueueRange(0, 5));
+    }
+
+    @Test
+    void groupThatComesFromApacheRepeatsNoEarlierDeletionAfterARestart() throws Exception {
+        ok("topic create jobs", "topic delete jobs -y");
+        b.putTopic(new TopicConfig("jobs", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
+        Messages.send(b, "jobs", "kept");
+        stopGroup("a");
+        stopGroup("b");
+        Files.createFile(directory.resolve("b").resolve("from-apache"));
+
+        startGroup("b");
+        stopGroup("b");
+        startGroup("b");
+        startGroup("a");
+
+        await().ignoreExceptions().until(() -> status(b).digest() == status(a).digest());
+        assertThat(b.ranges("jobs", 1)).containsExactly(new QueueRange(0, 1));
     }
 
     @Test

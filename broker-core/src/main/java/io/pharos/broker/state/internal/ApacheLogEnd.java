@@ -25,6 +25,10 @@ final class ApacheLogEnd {
         return recordOffset < offset;
     }
 
+    boolean isFollowing() {
+        return offset == FOLLOWING;
+    }
+
     /** The broker may have another master or role than before, so the copy ends with the log. */
     synchronized void load(long logEnd) throws IOException {
         offset = file.load()

@@ -140,6 +140,11 @@ public final class StateLog implements StateWriter, AutoCloseable {
         }
     }
 
+    /** Whether the next records come from an Apache RocketMQ master. */
+    public boolean isMasterApache() {
+        return apacheLogEnd.isFollowing();
+    }
+
     /** The broker is a slave from now on. The log must be fenced. */
     public void follow() {
         // A catch-up in progress still needs the ranges.

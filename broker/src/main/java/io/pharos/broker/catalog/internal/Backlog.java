@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class Backlog {
     private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
     private static final String RETENTION = ChangeTag.RETENTION;
-    private static final Key DEFAULT_RETENTION = new Key(CatalogKind.SETTING, BrokerTables.RESERVED_HOURS);
+    static final Key DEFAULT_RETENTION = new Key(CatalogKind.SETTING, BrokerTables.RESERVED_HOURS);
 
     /** A retired group removes no message until its operator brings it back. */
     static final long UNDECIDED = Long.MAX_VALUE;
@@ -52,6 +52,9 @@ final class Backlog {
     private long storeBegan;
 
     private boolean hasBegun;
+
+    /** See {@link ApacheRuns}. */
+    private long apacheUntilMillis;
 
     private static final class Item {
         private String source;
@@ -83,8 +86,18 @@ final class Backlog {
         hasBegun = true;
     }
 
+    void ledByApacheUntil(long millis) {
+        apacheUntilMillis = millis;
+    }
+
     boolean isOlderThanStore(long stamp) {
         return stamp <= storeBegan;
+    }
+
+    /** No clock may decide about a user, because a fast one would skip a revocation. */
+    private boolean isOlderThanStore(Key key, long stamp) {
+        return isOlderThanStore(stamp)
+                || (key.kind() != CatalogKind.USER && ChangeTag.millisOf(stamp) < apacheUntilMillis);
     }
 
     /** A change from before a rename lists the group under its former name. */
@@ -228,15 +241,15 @@ final class Backlog {
 
     /** A group that has joined since the deletion has a later incarnation, if any. */
     boolean deletes(Entry entry) {
-        return entry.stampOf(Entry.DELETED)
-                        > Math.max(storeBegan, catalog.get(entry.key()).start())
+        return entry.stampOf(Entry.DELETED) > catalog.get(entry.key()).start()
+                && !isOlderThanStore(entry.key(), entry.stampOf(Entry.DELETED))
                 && (!entry.key().kind().holdsMessages()
                         || entry.groupsIn(Entry.DELETED).stream().anyMatch(ownNames::contains));
     }
 
     private boolean purges(Entry entry) {
-        return entry.stampOf(Entry.PURGED)
-                        > Math.max(storeBegan, catalog.get(entry.key()).stampOf(Entry.PURGED))
+        return entry.stampOf(Entry.PURGED) > catalog.get(entry.key()).stampOf(Entry.PURGED)
+                && !isOlderThanStore(entry.key(), entry.stampOf(Entry.PURGED))
                 && entry.groupsIn(Entry.PURGED).stream().anyMatch(ownNames::contains);
     }
 
@@ -307,8 +320,9 @@ final class Backlog {
         Entry offered = item.offer.entry();
         Key key = offered.key();
         Entry merged = known.with(offered.fields());
-        Map<String, String> wanted =
-                merged.latest() <= storeBegan ? adopted(item, merged, local) : wanted(item, known, merged, local);
+        Map<String, String> wanted = isOlderThanStore(key, merged.latest())
+                ? adopted(item, merged, local)
+                : wanted(item, known, merged, local);
         Conflict waiting = null;
         Set<String> lossy = local == null || wanted == null ? Set.of() : lossyFields(item, merged, local, wanted);
         if (local != null && wanted != null && !lossy.isEmpty()) {
@@ -435,7 +449,8 @@ final class Backlog {
         return merged.stampOf(Entry.CREATED) > merged.stampOf(Entry.DELETED)
                 && (merged.stampOf(Entry.GROUPS) > known.stampOf(Entry.GROUPS) || merged.start() > known.start())
                 && (kind != CatalogKind.TOPIC
-                        || (groups.stream().anyMatch(ownNames::contains) && merged.stampOf(Entry.GROUPS) > storeBegan))
+                        || (groups.stream().anyMatch(ownNames::contains)
+                                && !isOlderThanStore(merged.key(), merged.stampOf(Entry.GROUPS))))
                 && (item.offer.current() != null
                         || (kind.holdsMessages() && merged.isComplete() && !groups.contains(item.source)));
     }

@@ -51,6 +51,7 @@ final class CatalogExchange {
     private final CopiedMessages copied;
     private final RemovalCheck removals;
     private final RemovedSources removed;
+    private final ApacheRuns apache;
 
     /** The notes from before a rename are under the group's former name. */
     private List<String> namespaces = List.of();
@@ -101,6 +102,10 @@ final class CatalogExchange {
         removals = new RemovalCheck(sources.self(), served, notes);
         backlog = new Backlog(sources.self(), recorder, this::wasServedSince);
         removed = new RemovedSources(sources.self(), recorder, backlog);
+        apache = new ApacheRuns(sources.storeDirectory());
+        if (sources.storage().isFromApache()) {
+            apache.takenOver(sources.context().clock().wallMillis());
+        }
         state = ExchangeState.starting(sources.nowNanos());
     }
 
@@ -171,6 +176,10 @@ final class CatalogExchange {
     }
 
     void run(Cause cause) {
+        apache.update(
+                sources.storage().state().isMasterApache(),
+                sources.context().clock().wallMillis());
+        backlog.ledByApacheUntil(apache.untilMillis());
         if (!sources.canExchange() || view.isStranger()) {
             return;
         }
@@ -484,7 +493,7 @@ final class CatalogExchange {
                     Quoted.boundedReason(next.problems().get(0)));
         }
         standing = next;
-        lacksDefaultRetention = backlog.hasDefaultRetention();
+        lacksDefaultRetention = backlog.hasDefaultRetention() || doubted().anyMatch(Backlog.DEFAULT_RETENTION::equals);
         closed = next.withheld();
     }
 }

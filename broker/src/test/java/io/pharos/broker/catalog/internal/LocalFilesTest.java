@@ -94,4 +94,27 @@ class LocalFilesTest {
                 .as(what)
                 .isEqualTo(isStranger);
     }
+
+    @Test
+    void timeOfATakeoverIsKept() throws IOException {
+        install(ApacheRuns.FILE);
+        ApacheRuns runs = new ApacheRuns(directory);
+
+        runs.update(false, Long.MAX_VALUE - 1);
+
+        assertThat(runs.untilMillis()).isEqualTo(1_798_761_600_000L);
+    }
+
+    @Test
+    void slaveOfApacheRecordsWhenItStopsFollowing() {
+        new ApacheRuns(directory).update(false, 10);
+        assertThat(directory.resolve(ApacheRuns.FILE)).doesNotExist();
+
+        new ApacheRuns(directory).update(true, 20);
+        assertThat(new ApacheRuns(directory).untilMillis()).isEqualTo(ApacheRuns.ONGOING);
+        new ApacheRuns(directory).update(false, 30);
+        new ApacheRuns(directory).update(false, 40);
+
+        assertThat(new ApacheRuns(directory).untilMillis()).isEqualTo(30);
+    }
 }

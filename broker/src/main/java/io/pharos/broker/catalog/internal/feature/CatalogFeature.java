@@ -53,7 +53,7 @@ public final class CatalogFeature implements Feature, MasterService {
                         () -> WayBack.phrase(
                                 "changes that the group has missed: ", catalog.problems(), "; see 'pharos doctor'")));
         broker.wayBack(WayBack.resumes(
-                "The store's identity (`store-id`, `store-runs`, `last-cluster`, `served-names`), and the name servers' roster and notes (`PHAROS_STAMPS`)",
+                "The store's identity (`store-id`, `store-runs`, `last-cluster`, `served-names`, `apache-until`), and the name servers' roster and notes (`PHAROS_STAMPS`)",
                 "They are ignored, so nothing refuses a copy of the store."));
         broker.requests(
                         RequestDescriptor.replica(FetchCatalog.SPEC, Action.GET).withoutRateLimit(),
