@@ -66,10 +66,9 @@ final class Poppers {
                     && holder.isConnected();
         }
 
-        /** Its connection is another broker's or a stand-in, and stays open when it has gone. */
-        boolean isForwardedAndSilent(long nowMillis) {
-            return holder != null
-                    && (holder.kind() == Holder.Kind.FORWARDED || holder.kind() == Holder.Kind.STATELESS)
+        /** Its connection is unknown, another broker's or a stand-in, so only its silence shows that it has gone. */
+        boolean isIndirectAndSilent(long nowMillis) {
+            return (holder == null || holder.kind() == Holder.Kind.FORWARDED || holder.kind() == Holder.Kind.STATELESS)
                     && !mayBeWorking(nowMillis, 0);
         }
 
@@ -180,13 +179,13 @@ final class Poppers {
         }
     }
 
-    /** Some consumers have changed to pull, and ignore the responses to their open pops. */
-    void changedToPull(GroupTopic key, Predicate<Holder> hasChanged) {
+    /** Some consumers have changed to pull, and ignore the responses to their open pops. Null stands for those of the previous master. */
+    void changedToPull(GroupTopic key, Predicate<@Nullable Holder> hasChanged) {
         Topic topic = topics.get(key);
         if (topic != null) {
             synchronized (topic) {
                 int before = topic.poppers.size();
-                topic.poppers.values().removeIf(popper -> popper.holder != null && hasChanged.test(popper.holder));
+                topic.poppers.values().removeIf(popper -> hasChanged.test(popper.holder));
                 size.addAndGet(topic.poppers.size() - before);
             }
         }
@@ -205,7 +204,7 @@ final class Poppers {
                             .values()
                             .removeIf(popper -> !popper.isPopping(nowMillis)
                                     && (!popper.mayBeWorking(nowMillis, topic.renewedMillis)
-                                            || (isRunning && popper.isForwardedAndSilent(nowMillis))));
+                                            || (isRunning && popper.isIndirectAndSilent(nowMillis))));
                     size.addAndGet(topic.poppers.size() - before);
                     return topic.poppers.isEmpty() ? null : topic;
                 }

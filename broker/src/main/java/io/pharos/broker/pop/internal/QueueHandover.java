@@ -235,7 +235,10 @@ public final class QueueHandover implements Handover {
     }
 
     /** After {@code mqadmin setConsumeMode}, all of Apache RocketMQ's remoting members change, but each pulls from only some brokers. */
-    private boolean hasChangedToPull(Holder popper, Caller puller) {
+    private boolean hasChangedToPull(@Nullable Holder popper, Caller puller) {
+        if (popper == null) {
+            return rules.isSetToPull(puller.group(), puller.topic());
+        }
         long connectionId = popper.connection().id();
         return connectionId == puller.connection().id()
                 || (popper.kind() == Holder.Kind.PUSH

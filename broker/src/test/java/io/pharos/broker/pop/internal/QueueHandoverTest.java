@@ -419,6 +419,36 @@ class QueueHandoverTest {
         assertThat(here.pull(32)).isEqualTo(isSetToPull ? List.of(0L) : List.of());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void changeOfTheRequestModeWaitsForNoConsumerOfThePreviousMaster(boolean isSetToPull) {
+        Consumer member = pulls.join(PUSH);
+        popper = member.connection;
+        send("a");
+        pop(32, 0).join();
+        world.service.handover().lead();
+
+        world.isSetToPull = isSetToPull;
+
+        assertThat(member.pull(32)).isEqualTo(isSetToPull ? List.of(0L) : List.of());
+    }
+
+    @Test
+    void renewalsOfARunningGroupDoNotKeepTheConsumersOfThePreviousMaster() {
+        send("a");
+        pop(32, 0).join();
+        world.service.handover().lead();
+        assertThat(world.service.handover().size()).isEqualTo(2);
+
+        for (int second = 0; second < 65; second++) {
+            pop(32, 0).join();
+            world.service.handover().renewed(QUEUE);
+            pulls.pass(1);
+        }
+
+        assertThat(world.service.handover().size()).isEqualTo(1);
+    }
+
     @Test
     void repeatedStartOffsetRewindsNothingAfterARestart() {
         send("abc");
