@@ -127,11 +127,23 @@ public final class KeyMoves {
         }
     }
 
+    /** As {@link #fix}, and says what their move means. */
+    private List<TopicSlots> prepare(
+            SlotSurvey all,
+            @Nullable String only,
+            Predicate<TopicSlots> isAffected,
+            Set<String> joining,
+            boolean mayRaiseLevel) {
+        List<TopicSlots> fixed = fix(all, only, isAffected, joining, mayRaiseLevel);
+        preview(all, fixed);
+        return fixed;
+    }
+
     /**
      * Fixes the keys of the affected topics where they are, so that a change of the route no longer moves them by itself.
      * Returns those that have slots.
      */
-    private List<TopicSlots> prepare(
+    private List<TopicSlots> fix(
             SlotSurvey all,
             @Nullable String only,
             Predicate<TopicSlots> isAffected,
@@ -151,7 +163,6 @@ public final class KeyMoves {
                 fixed.add(topic);
             }
         }
-        preview(all, fixed);
         return fixed;
     }
 
@@ -270,7 +281,10 @@ public final class KeyMoves {
         Set<String> running = new TreeSet<>(brokers);
         running.retainAll(all.brokers());
         try {
-            List<TopicSlots> topics = prepare(all, only, topic -> topic.needsMoveFrom(brokers), Set.of(), false);
+            List<TopicSlots> topics = fix(all, only, topic -> topic.needsMoveFrom(brokers), Set.of(), false);
+            if (!running.isEmpty()) {
+                preview(all, topics);
+            }
             topics.forEach(topic -> topic.slots().owners().stream()
                     .filter(owner -> brokers.contains(owner) && !running.contains(owner))
                     .forEach(owner -> {

@@ -40,14 +40,17 @@ final class MovePreview {
         if (routeSeconds > 0) {
             summary.append(", through one queue for about ")
                     .append(2 * routeSeconds)
-                    .append(" s");
+                    .append(" s, so an orderly consumer processes about ")
+                    .append(routeSeconds)
+                    .append(" s of all its messages in one thread");
         }
         List<String> warnings = new ArrayList<>();
         for (String group : namesOf(client, statuses.keySet(), hashes).stream()
                 .limit(MAX_GROUPS)
                 .toList()) {
             long lagSeconds = max(client, statuses.keySet(), broker -> lagSeconds(broker, group, topic));
-            summary.append("; group %s waits about %d s".formatted(group, Math.max(1, routeSeconds + lagSeconds)));
+            summary.append("; group %s waits %s %d s"
+                    .formatted(group, routeSeconds > 0 ? "at least" : "about", Math.max(1, routeSeconds + lagSeconds)));
             statuses.keySet()
                     .forEach(broker -> failingMessage(broker, group, topic)
                             .ifPresent(message -> warnings.add("warning: in group " + group + ", " + message

@@ -333,7 +333,8 @@ class KeyMovesTest {
 
         assertThat(cluster.expect(0, "fence set broker-a -y").err())
                 .contains(
-                        "the keys of topic orders move in order, through one queue for about 7200 s; group billing waits about 360");
+                        "the keys of topic orders move in order, through one queue for about 7200 s",
+                        "about 3600 s of all its messages in one thread; group billing waits at least 360");
         cluster.restartNameServer(1, List.of());
         await().ignoreExceptions().until(() -> route().queues().size() == 2);
         assertThat(offeredQueues()).isEqualTo(Map.of("broker-b", 1));
@@ -590,7 +591,9 @@ class KeyMovesTest {
         cluster.stopBroker("broker-a");
         await().until(() -> route().queues().size() == 1);
 
-        assertThat(cluster.expect(0, "fence set broker-a -y" + scope).err()).contains("broker-a does not respond");
+        assertThat(cluster.expect(0, "fence set broker-a -y" + scope).err())
+                .contains("broker-a does not respond")
+                .doesNotContain("move in order");
 
         assertThat(slots().routeText()).isEqualTo("broker-b:1");
         startBroker("broker-a");

@@ -35,7 +35,9 @@ final class MoveMachine {
     static final Duration PATIENCE = Duration.ofSeconds(3);
 
     static final Duration STRANDED_TIME = Duration.ofSeconds(10);
-    static final Duration LIMIT_LIFETIME = Duration.ofMinutes(1);
+
+    /** A waiting command renews its limits. They end before the route grace period, because a fence may end within that too. */
+    static final Duration LIMIT_LIFETIME = Duration.ofSeconds(30);
 
     /** A command of Pharos 1.3.0 takes the steps itself, and stops the writes only afterwards. */
     static final Duration EARLIER_COMMAND_TIME = Duration.ofMinutes(2);

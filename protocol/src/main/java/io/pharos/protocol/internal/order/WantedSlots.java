@@ -130,9 +130,22 @@ public record WantedSlots(
     /** Empty if the keys are where they belong, or as near to that as they can get without the {@link #awaited} groups. */
     public Optional<SlotMove> next(long nowMillis) {
         List<String> lost = current.owners().stream().filter(this::isLost).toList();
-        return target().flatMap(target -> awaited().isEmpty() ? Optional.of(stepTo(target)) : confined())
-                .map(to -> new SlotMove(origin(), to.after(current, nowMillis), waitsForRoutes(), lost))
+        boolean waits = waitsForRoutes() && !onlyFollowsAnOutage(lost);
+        return target().flatMap(
+                        target -> awaited().isEmpty() ? Optional.of(waits ? stepTo(target) : target) : confined())
+                .map(to -> new SlotMove(origin(), to.after(current, nowMillis), waits, lost))
                 .filter(move -> move.participants().stream().allMatch(name -> takesPart(name) || lost.contains(name)));
+    }
+
+    /** The producers that follow routes left the lost groups when those went down, so such a move changes nothing for them. */
+    private boolean onlyFollowsAnOutage(List<String> lost) {
+        Map<String, Integer> wanted = queues();
+        return !lost.isEmpty()
+                && current.isPlain()
+                && brokers()
+                        .filter(broker -> !lost.contains(broker))
+                        .allMatch(broker -> current.queuesUsedOn(broker) == routed(route, broker))
+                && brokers().allMatch(broker -> wanted.getOrDefault(broker, 0) == routed(route, broker));
     }
 
     /**
@@ -142,7 +155,7 @@ public record WantedSlots(
     private Slots stepTo(Slots target) {
         List<Slots.Place> before = current.places();
         List<Slots.Place> after = target.places();
-        if (!waitsForRoutes() || before.size() == 1 || after.size() == 1 || before.equals(after)) {
+        if (before.size() == 1 || after.size() == 1 || before.equals(after)) {
             return target;
         }
         return Slots.of(Map.of(Collections.min(target.owners(), leadersFirst(current)), 1), target.unified());

@@ -170,4 +170,20 @@ class WantedSlotsTest {
             }
         }
     }
+
+    @Test
+    void keysDoNotGatherAfterAnOutageUnlessTheOtherQueuesChangeToo() {
+        hasRoutedProducers = true;
+        routed.remove("c");
+        open.remove("c");
+        abandoned.add("c");
+
+        assertThat(wanted().next(0).orElseThrow()).satisfies(move -> {
+            assertThat(move.to().routeText()).isEqualTo("a:4;b:4");
+            assertThat(move.waitsForRoutes()).isFalse();
+        });
+
+        set("b", 8);
+        assertThat(steps()).containsExactly("a:1", "a:4;b:8");
+    }
 }
