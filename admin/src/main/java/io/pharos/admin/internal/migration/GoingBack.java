@@ -2,9 +2,11 @@ package io.pharos.admin.internal.migration;
 
 import io.pharos.admin.internal.cluster.ApacheFeatures;
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.group.GroupAdmin;
@@ -21,6 +23,7 @@ import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.internal.migration.PrepareWayBack;
+import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.TopicConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,6 +108,15 @@ public final class GoingBack {
                         () -> AdminException.rejected(broker + " runs Pharos before 1.4; upgrade it, or drain it"));
         List<String> steps = new ArrayList<>();
         List<String> losses = textsOf(own, GetWayBack.Kind.LOSS);
+        Roster members = Roster.read(client);
+        add(
+                losses,
+                "the cluster-wide changes that a group has missed while it is down, because Apache RocketMQ cannot pass them on; start ",
+                members.missing(new Scope(broker.ref().cluster(), List.of())).stream()
+                        .map(RosterEntry::name)
+                        .toList(),
+                " first");
+        losses.addAll(ClusterCatalog.risksOfRemoving(members, broker.name()));
         List<String> lanes = lanes();
         add(steps, "delete the lanes ", lanes, ", which hands their messages back");
         add(losses, "the lanes ", lanes.stream().filter(this::isRunning).toList(), " have consumers; stop them");

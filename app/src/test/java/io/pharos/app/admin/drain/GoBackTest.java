@@ -1,6 +1,7 @@
 package io.pharos.app.admin.drain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.fixture.OperatedCluster;
@@ -49,6 +50,13 @@ class GoBackTest {
             assertThat(cluster.ok("go-back a --abort")).contains("stays with Pharos");
             assertThat(cluster.ok("fence list")).doesNotContain("go-back");
             assertThat(cluster.ok("go-back a --dry-run --force")).contains("step: fence a");
+
+            cluster.ok("topic delete kept -y");
+            assertThat(cluster.ok("go-back a --dry-run")).doesNotContain("loss:");
+            cluster.stopBroker("b");
+            await().untilAsserted(() -> assertThat(
+                            cluster.expect(1, "go-back a --dry-run").out())
+                    .contains("loss: the cluster-wide changes", "start b first"));
         }
     }
 }
