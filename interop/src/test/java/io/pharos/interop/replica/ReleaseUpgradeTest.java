@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.client.PharosClient;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
@@ -12,6 +14,7 @@ import io.pharos.interop.peer.PreviousBuild;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.CommandHook;
@@ -38,13 +41,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Upgrades a loaded and secured cluster of the last release, with two groups. A soak run adds a standby region, goes back, and
- * upgrades again. No server runs as root. {@code -Darchive=DIRECTORY} names an unpacked archive to use in place of this build.
+ * upgrades again. No server runs as root. {@code -Darchive=DIRECTORY} names an unpacked archive to use in place of this build, and
+ * {@code -Dfrom=RELEASE_1_2_0} an older release to start from.
  */
 @Tag(Tags.CLUSTER)
 @Tag(Tags.SCALED)
 class ReleaseUpgradeTest {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseUpgradeTest.class);
     private static final List<String> GROUPS = List.of("broker-a", "broker-b");
+    private static final PreviousBuild FROM = PreviousBuild.valueOf(System.getProperty("from", "LAST_RELEASE"));
+    private static final List<String> WITH_SLOTS = List.of("ours-ordered", "apache-ordered");
     private static final String SECRET = "a-secret";
     private static final List<String> SECURED = List.of(
             "authenticationEnabled=true",
@@ -77,7 +83,7 @@ class ReleaseUpgradeTest {
     @Test
     void noSendFailsAndNoMessageIsLostOrOvertaken() throws Exception {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-        String previous = install("previous", PreviousBuild.LAST_RELEASE.classpath());
+        String previous = install("previous", FROM.classpath());
         String next = install("next", nextClasspath());
         startRegion(previous, "east", east, 3);
         Inspector.eventually("two groups in sync")
@@ -106,6 +112,12 @@ class ReleaseUpgradeTest {
                         .credentials(new Credential("shop", SECRET))
                         .connect())) {
             load.addApacheClients(lab, nameServers, String.join(";", grpcEndpoints.subList(0, 3)), signing);
+            if (FROM == PreviousBuild.LAST_RELEASE) {
+                for (String topic : WITH_SLOTS) {
+                    run(previous, "topic rebalance " + topic);
+                }
+                assertSlotsAndCatalog();
+            }
             for (String build : Soak.isRunning() ? List.of(next, previous, next) : List.of(next)) {
                 List<String> restarted = new ArrayList<>();
                 CommandHook hook = new CommandHook(directory);
@@ -121,6 +133,9 @@ class ReleaseUpgradeTest {
                 LOG.info("cluster restarted sends=[{}] failures=[{}]", load.sends(), load.failures());
             }
 
+            if (FROM == PreviousBuild.LAST_RELEASE) {
+                assertSlotsAndCatalog();
+            }
             if (!west.isEmpty()) {
                 // The standbys must have everything too.
                 run(next, "mirror switch --to west");
@@ -134,6 +149,19 @@ class ReleaseUpgradeTest {
                             masters -> masters.size() == GROUPS.size()));
             LOG.info("all messages delivered in order sends=[{}]", load.sends());
         }
+    }
+
+    private void assertSlotsAndCatalog() {
+        Inspector.eventually("slots and catalog entries")
+                .untilAsserted(() -> assertThat(Roster.read(inspector.client).brokers())
+                        .hasSameSizeAs(GROUPS)
+                        .allSatisfy(broker -> {
+                            assertThat(new KeyMoves(inspector.client).withSlotsAt(broker))
+                                    .containsAll(WITH_SLOTS);
+                            assertThat(broker.read(new GetCatalogStatus(false, false), GetCatalogStatus.Status::decode)
+                                            .digest())
+                                    .isNotZero();
+                        }));
     }
 
     private Stream<Replica> replicas() {
