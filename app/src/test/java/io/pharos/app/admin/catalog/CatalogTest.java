@@ -31,6 +31,10 @@ import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
+import io.pharos.protocol.internal.access.AddUser;
+import io.pharos.protocol.internal.access.ListUsers;
+import io.pharos.protocol.internal.access.UserDetails;
+import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
@@ -336,8 +340,11 @@ class CatalogTest {
         assertThat(sends(b, "former", "former-secret"))
                 .as("c has missed it too")
                 .isFalse();
-        await().until(() -> output("user list --broker b").contains("brief"));
-        assertThat(sends(b, "brief", "brief-secret")).as("fetched from c").isFalse();
+        var unused = ClusterCatalog.sync(b);
+        assertThat(output("user list --broker b"))
+                .as("c offers no deleted user")
+                .doesNotContain("brief");
+        assertThat(sends(b, "brief", "brief-secret")).isFalse();
 
         startGroup("a");
         awaitEqual();
@@ -693,20 +700,40 @@ class CatalogTest {
 
     @Test
     void groupThatComesFromApacheRepeatsNoEarlierDeletionAfterARestart() throws Exception {
-        ok("topic create jobs", "topic delete jobs -y");
+        ok("topic create jobs", "topic delete jobs -y", "user delete shop -y");
+        AddUser unrecorded = new AddUser(new UserDetails(new UserInfo("shop", "shop-secret", true, true), List.of()));
+        a.call(unrecorded);
         b.putTopic(new TopicConfig("jobs", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
         Messages.send(b, "jobs", "kept");
         stopGroup("a");
         stopGroup("b");
         Files.createFile(directory.resolve("b").resolve("from-apache"));
 
-        startGroup("b");
+        startGroup("b").call(unrecorded);
         stopGroup("b");
         startGroup("b");
         startGroup("a");
 
         await().ignoreExceptions().until(() -> status(b).digest() == status(a).digest());
         assertThat(b.ranges("jobs", 1)).containsExactly(new QueueRange(0, 1));
+        assertThat(UTF_8.decode(b.call(new ListUsers("", false)).body()).toString())
+                .contains("shop");
+    }
+
+    @Test
+    void groupThatHasMissedADeletionGivesThatUserToNoOtherGroup() throws Exception {
+        stopGroup("b");
+        ok("user delete shop -y");
+        stopGroup("a");
+        Files.createFile(directory.resolve("a").resolve("from-apache"));
+        startGroup("b");
+
+        startGroup("a");
+
+        await().ignoreExceptions().until(() -> output("doctor").contains("no running broker group has the change"));
+        var unused = ClusterCatalog.sync(a);
+        assertThat(UTF_8.decode(a.call(new ListUsers("", false)).body()).toString())
+                .doesNotContain("shop");
     }
 
     @Test

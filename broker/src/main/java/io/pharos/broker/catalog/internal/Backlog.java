@@ -284,6 +284,7 @@ final class Backlog {
         Entry known = catalog.get(key);
         boolean purges = purges(offered) && ChangeTag.millisOf(offered.stampOf(Entry.PURGED)) >= keptUntilMillis;
         boolean deletes = deletes(offered)
+                && !wasRecreatedBesideApache(item.offer)
                 && (!key.kind().holdsMessages()
                         || ChangeTag.millisOf(offered.stampOf(Entry.DELETED)) >= keptUntilMillis);
         String removal = deletes ? Entry.DELETED : Entry.PURGED;
@@ -308,11 +309,19 @@ final class Backlog {
             recorder.store(Entry.empty(key)
                     .with(Map.of(Entry.DELETED, requireNonNull(offered.fields().get(Entry.DELETED)))));
         } else if (deletes(offered)) {
-            // The operator keeps the earlier incarnation.
+            // The present incarnation stays.
             recorder.store(known.with(offered.fields()));
             return null;
         }
         return update(item, known, isKept ? null : tables.read(key));
+    }
+
+    /** Commands are not recorded while a group runs Apache RocketMQ, so the source can have a user whose entry ends with a deletion. */
+    private boolean wasRecreatedBesideApache(Offer offer) {
+        long deleted = offer.entry().stampOf(Entry.DELETED);
+        return offer.current() != null
+                && offer.entry().latest() == deleted
+                && ChangeTag.millisOf(deleted) < apacheUntilMillis;
     }
 
     /** Sets the fields, except those that would lose messages which nobody has agreed to lose. */

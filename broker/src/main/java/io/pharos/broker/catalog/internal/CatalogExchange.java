@@ -66,6 +66,7 @@ final class CatalogExchange {
     private volatile Standing standing = Standing.CURRENT;
     private volatile Pending pending = new Pending(List.of(), List.of(), false);
     private volatile long[] noteMillis = {};
+    private volatile Set<Key> outdatedUsers = Set.of();
     private volatile boolean isAlone;
     private volatile boolean lacksDefaultRetention;
 
@@ -144,6 +145,11 @@ final class CatalogExchange {
         return lacksDefaultRetention;
     }
 
+    /** Those that no other group may get from this one, because it would admit them as before their revocation. */
+    Set<Key> outdatedUsers() {
+        return outdatedUsers;
+    }
+
     Pending pending() {
         return pending;
     }
@@ -191,7 +197,7 @@ final class CatalogExchange {
         Map<String, String> masters = listing.masters();
         boolean hasOtherMaster = masters.values().removeIf(sources.self()::equals);
         if (listing.hasAny()) {
-            view.refresh(hasOtherMaster && sources.isMaster());
+            view.refresh(hasOtherMaster && sources.isMaster(), listing.peers());
         } else {
             view.lost();
         }
@@ -262,6 +268,7 @@ final class CatalogExchange {
 
     private void matchNotes() {
         notes.match(notes.isEmpty() ? Stream.empty() : tables.keys());
+        outdatedUsers = notes.outdatedUsers();
     }
 
     /** The noted subjects whose change a member may have. The groups that respond may have been down too. */

@@ -271,7 +271,8 @@ public final class CatalogService implements StoreIdentity.Listener {
         return peers.respond(
                 request,
                 digests != null
-                        ? Page.ofDifferences(catalog, tables, Page.parseDigests(digests), request.bucket())
+                        ? Page.ofDifferences(
+                                catalog, tables, Page.parseDigests(digests), request.bucket(), exchange.outdatedUsers())
                         : Page.of(catalog, 0, records == null ? List.of() : EarlierRecords.valuesFor(tables, records)));
     }
 

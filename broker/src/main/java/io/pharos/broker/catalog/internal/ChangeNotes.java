@@ -112,6 +112,15 @@ final class ChangeNotes {
         return subjects.stream().flatMap(this::changesOf).filter(change -> isOpen(change.note(), stampOf(change)));
     }
 
+    /** The users with a missing change that is newer than all that this group knows of them. No group can wait for such an entry in turn. */
+    Set<Key> outdatedUsers() {
+        return missing()
+                .filter(change ->
+                        ChangeTag.millisOf(recorder.catalog().get(change.user).latest()) < millisOf(change.note))
+                .map(Missing::user)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     private Stream<Missing> changesOf(Key key) {
         return key.kind() != CatalogKind.USER
                 ? Stream.empty()

@@ -30,10 +30,11 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
      * What the name servers list.
      *
      * @param masters the broker group of each registered master but this broker, by address
+     * @param peers the addresses of the other registered replicas of this group
      * @param hasAny whether a name server has responded
      * @param hasAll whether each has
      */
-    record Listing(Map<String, String> masters, boolean hasAny, boolean hasAll) {}
+    record Listing(Map<String, String> masters, List<String> peers, boolean hasAny, boolean hasAll) {}
 
     Listing listing() {
         List<ClusterInfo> views = calls.toNameServers(new GetBrokerClusterInfo())
@@ -45,9 +46,15 @@ record ClusterDirectory(CatalogSources sources, Calls calls) {
                 .filter(group -> group.cluster().equals(cluster()))
                 .forEach(group -> Optional.ofNullable(group.addresses().get(0L))
                         .ifPresent(address -> masters.put(address, group.brokerName())));
-        masters.remove(sources.context().config().get().address());
+        String own = sources.context().config().get().address();
+        masters.remove(own);
         return new Listing(
                 masters,
+                views.stream()
+                        .flatMap(view -> Stream.ofNullable(view.brokers().get(sources.self())))
+                        .flatMap(group -> group.addresses().values().stream())
+                        .filter(address -> !address.equals(own))
+                        .toList(),
                 !views.isEmpty(),
                 !views.isEmpty()
                         && views.size() >= sources.nameServers().forLookups().size());

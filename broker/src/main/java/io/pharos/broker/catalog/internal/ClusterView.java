@@ -42,12 +42,12 @@ final class ClusterView {
         home = new HomeCluster(sources.storeDirectory());
     }
 
-    /** Reads the roster. See {@link HomeCluster#isStranger} for the parameter. */
-    void refresh(boolean hasRival) {
+    /** Reads the roster. See {@link HomeCluster} for the parameters. */
+    void refresh(boolean hasRival, List<String> peers) {
         current = directory.roster();
         BrokerConfig config = sources.context().config().get();
         StoreIdentity store = sources.nameServers().store();
-        HomeCluster.Place place = new HomeCluster.Place(config.list(BrokerKeys.NAMESRV_ADDR), config.address());
+        HomeCluster.Place place = new HomeCluster.Place(config.list(BrokerKeys.NAMESRV_ADDR), config.address(), peers);
         if (!store.isChosen()
                 && home.isStranger(
                         new HomeCluster.Claim(place, sources.self(), store.id()), current.values(), hasRival)) {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +14,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class HomeCluster {
     static final String FILE = "last-cluster";
+    private static final int MAX_PEERS = 16;
 
     private final LocalFile<Place> file;
 
-    /** Where a store runs. The stored addresses are only compared, and never connected to. */
-    record Place(List<String> nameServers, String address) {}
+    /**
+     * Where a store runs. The stored addresses are only compared, and never connected to.
+     *
+     * @param peers the other replicas of its group that have been registered beside it; null for none
+     */
+    record Place(
+            List<String> nameServers,
+            String address,
+            @Nullable List<String> peers) {
+        Place(List<String> nameServers, String address) {
+            this(nameServers, address, null);
+        }
+
+        List<String> knownPeers() {
+            return peers == null ? List.of() : peers;
+        }
+    }
 
     /** {@code store} is null if it has no id. */
     record Claim(Place place, String name, @Nullable String store) {}
@@ -44,7 +61,9 @@ final class HomeCluster {
                 .toList();
         return hasMovedTo(claim.place)
                 && (hasRival || !groups.isEmpty())
-                && groups.stream().noneMatch(group -> isKnownTo(group, claim));
+                && groups.stream().noneMatch(group -> isKnownTo(group, claim))
+                // Its whole group has got other name servers.
+                && Collections.disjoint(last().knownPeers(), claim.place.knownPeers());
     }
 
     private boolean isKnownTo(RosterEntry group, Claim claim) {
@@ -55,7 +74,14 @@ final class HomeCluster {
                                 && claim.store.equals(group.stores().get(replica.getKey()))));
     }
 
+    /** A peer is remembered while it is down, as long as the name servers stay. */
     void settle(Place place) {
-        file.store(place);
+        Stream<String> earlier = hasMovedTo(place) ? Stream.empty() : last().knownPeers().stream();
+        List<String> peers = Stream.concat(place.knownPeers().stream(), earlier)
+                .distinct()
+                .limit(MAX_PEERS)
+                .sorted()
+                .toList();
+        file.store(new Place(place.nameServers, place.address, peers.isEmpty() ? null : peers));
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The body of a response to FETCH_CATALOG.
@@ -23,14 +24,17 @@ record Page(List<String> ids, long digest, long latest, int nextBucket, List<Off
         return new Page(Members.idsOf(catalog), catalog.digest(), catalog.latest(), nextBucket, offers);
     }
 
-    /** The entries of the buckets in which another catalog differs. */
-    static Page ofDifferences(Catalog catalog, Tables tables, long[] theirs, int firstBucket) {
+    /** The entries of the buckets in which another catalog differs, without some subjects. */
+    static Page ofDifferences(Catalog catalog, Tables tables, long[] theirs, int firstBucket, Set<Key> omitted) {
         long[] own = catalog.digests();
         List<Offer> offers = new ArrayList<>();
         Encoder measured = new Encoder();
         int bucket = firstBucket;
         for (; bucket < Catalog.BUCKETS && measured.size() < TARGET_BYTES; bucket++) {
             for (Key key : own[bucket] == theirs[bucket] ? List.<Key>of() : catalog.keysIn(bucket)) {
+                if (omitted.contains(key)) {
+                    continue;
+                }
                 // In this order, the values are never older than the entry.
                 Offer offer = new Offer(catalog.get(key), tables.export(key));
                 offer.write(measured);

@@ -8,6 +8,7 @@ import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,7 +180,9 @@ class CatalogRulesTest {
         assertThat(b.catalog.size()).isEqualTo(100_000);
         assertThat(b.catalog.digest()).isEqualTo(a.catalog.digest());
         assertThat(b.catalog.retainedBytes()).isLessThan(32 << 20);
-        assertThat(Page.ofDifferences(a.catalog, a, later.catalog.digests(), 0).encode().length)
+        assertThat(Page.ofDifferences(a.catalog, a, later.catalog.digests(), 0, Set.of())
+                        .encode()
+                        .length)
                 .isLessThan(2 << 20);
     }
 }

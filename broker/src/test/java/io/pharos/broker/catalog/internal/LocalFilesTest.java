@@ -117,4 +117,17 @@ class LocalFilesTest {
 
         assertThat(new ApacheRuns(directory).untilMillis()).isEqualTo(30);
     }
+
+    @ParameterizedTest
+    @CsvSource({"old:9876, false", "staging:9876, true"})
+    void replicaFollowsItsPeerToNewNameServersUnlessItHasRunElsewhereSince(String last, boolean isStranger) {
+        new HomeCluster(directory).settle(new Place(List.of("old:9876"), "slave:10911", List.of("master:10911")));
+        new HomeCluster(directory).settle(new Place(List.of(last), "slave:10911", List.of()));
+        RosterEntry group =
+                new RosterEntry("b", "c", RosterEntry.State.MEMBER, 1, new TreeMap<>(Map.of(0L, "master:10911")));
+        Claim claim = new Claim(new Place(List.of("new:9876"), "slave:10911", List.of("master:10911")), "b", "mine");
+
+        assertThat(new HomeCluster(directory).isStranger(claim, List.of(group), false))
+                .isEqualTo(isStranger);
+    }
 }

@@ -237,7 +237,9 @@ class MissedChangesTest {
         Key later = new Key(CatalogKind.GROUP, "later");
         a.serve(later, tag(Mode.CREATE), Map.of("x", "1"));
 
-        Page.ofDifferences(a.catalog, a, b.catalog.digests(), 0).offers().forEach(offer -> removed.add("a", offer));
+        Page.ofDifferences(a.catalog, a, b.catalog.digests(), 0, Set.of())
+                .offers()
+                .forEach(offer -> removed.add("a", offer));
         b.backlog.markDue();
         b.catchUpWith();
         removed.decline(List.of("a"));

@@ -66,8 +66,8 @@ final class SimulatedGroup implements Tables {
         int bucket = 0;
         do {
             long[] digests = Page.parseDigests(Page.formatDigests(catalog.digests()));
-            Page page = Page.decode(ByteBuffer.wrap(
-                    Page.ofDifferences(other.catalog, other, digests, bucket).encode()));
+            Page page = Page.decode(ByteBuffer.wrap(Page.ofDifferences(other.catalog, other, digests, bucket, Set.of())
+                    .encode()));
             page.offers().forEach(offer -> backlog.add(other.name, offer));
             bucket = page.nextBucket();
         } while (bucket > 0);

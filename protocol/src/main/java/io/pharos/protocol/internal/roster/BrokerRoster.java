@@ -44,6 +44,7 @@ public record BrokerRoster(List<RosterEntry> groups, List<Duplicate> duplicates,
             return name.equals(original)
                     ? "stop the one that is the copy, and keep both directories; if this store is the right one, stop the other broker"
                             + takeOver
+                            + "; if it has only got other name servers, delete its file last-cluster instead, and restart it"
                     : "if it has the wrong disk, mount its own; otherwise start it with an empty directory and run 'pharos broker add "
                             + Quoted.bounded(name) + "'; to rename a group, stop all its brokers first" + takeOver;
         }
