@@ -49,8 +49,9 @@ final class SimulationJvm {
         return Optional.empty();
     }
 
-    /** The directory is for the JVM's files, and for those of the simulated machines. */
-    static ProcessBuilder prepare(Path jdk, Path directory, Class<?> main) throws IOException, URISyntaxException {
+    /** The directory is for the JVM's files, and for those of the simulated machines. The options override the forwarded properties. */
+    static ProcessBuilder prepare(Path jdk, Path directory, Class<?> main, List<String> options)
+            throws IOException, URISyntaxException {
         List<String> command = new ArrayList<>(List.of(
                 jdk.resolve("bin/java").toString(),
                 "-Xms512m",
@@ -84,6 +85,7 @@ final class SimulationJvm {
         FORWARDED.stream()
                 .filter(name -> System.getProperty(name) != null)
                 .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
+        command.addAll(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         return new ProcessBuilder(command).redirectErrorStream(true);
     }

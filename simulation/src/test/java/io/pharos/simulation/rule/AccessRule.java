@@ -57,14 +57,16 @@ public final class AccessRule {
                 .map(decision -> Finding.of(Finding.Kind.NEEDLESS_DECISION, "deletion", "%s", decision.output));
     }
 
-    /** A removed group's deletions end with its removal. */
+    /** A removed group's deletions end with its removal. During an outage, a send that was repeated may be in another group too. */
     private boolean wasKept(Send send, Command deletion) {
         String group = send.queue().brokerName();
+        boolean mayBeElsewhere =
+                send.end() - send.start() > 0.5 && history.hadOutage(send.start(), send.end(), any -> true);
         return history.commands("broker resolve " + group + " --topic " + send.topic + " --keep")
                         .anyMatch(Command::hasSucceeded)
                 || history.commands("broker remove")
                         .anyMatch(removal -> removal.hasSucceeded()
-                                && !removal.is("broker remove " + group)
+                                && (mayBeElsewhere || !removal.is("broker remove " + group))
                                 && removal.start() >= deletion.end());
     }
 

@@ -81,6 +81,11 @@ public final class OrderRule {
         if (command.line.contains("--give-up-order")) {
             return command.start() <= processed;
         }
+        if (command.output.indexOf("gets its first slots without") >= 0
+                && command.end() < to
+                && history.hadOutage(from, to, any -> true)) {
+            return true;
+        }
         // A drain warns when it ends, of a move at its start.
         return command.overlaps(from, to) && (WARNING.matcher(command.output).find() || stopsWritesInOutage(command));
     }

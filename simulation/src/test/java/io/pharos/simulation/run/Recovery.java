@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 
 /** Ends a run as an operator would: heals everything, repeats what has failed, and follows the remedies of {@code doctor}. */
 final class Recovery {
-    private static final Pattern REMEDY = Pattern.compile("Remedy: [^'\n]*'pharos ([^']+)'");
+    /** The first command of a remedy. That for quotas only shows them, and its last one repairs them. */
+    private static final Pattern REMEDY =
+            Pattern.compile("Remedy: (?:see 'pharos quota list'.*|[^'\n]*)'pharos ([^']+)'");
+
     private static final Pattern FINDING = Pattern.compile("(?m)^\\[(\\w+)] ");
     private static final Pattern LAG = Pattern.compile("\"lag\":[1-9]");
     private static final int SETTLING_SECONDS = 45;

@@ -242,6 +242,12 @@ final class TopicSlots {
         requireConnected(movers, joining);
         if (!slots().isFixed()) {
             warnOfPresumedOrder();
+            Set<String> down = new TreeSet<>(routedQueues().keySet());
+            down.removeAll(running());
+            if (!down.isEmpty()) {
+                client.warn("topic " + topic + " gets its first slots without " + String.join(", ", down)
+                        + "; start that while another broker group runs, or newer messages can overtake older ones");
+            }
             record(Slots.of(routedQueues(), slots().unified()), joining);
         } else if (!running().containsAll(joining)) {
             // This move must not cross one that the masters begin.

@@ -604,6 +604,15 @@ class KeyMovesTest {
     }
 
     @Test
+    void firstSlotsWarnOfAGroupThatIsDown() throws Exception {
+        start("-q 1");
+        cluster.stopBroker("broker-a");
+        await().until(() -> route().queues().size() == 1);
+
+        assertThat(cluster.run("topic rebalance orders").err()).contains("first slots without broker-a");
+    }
+
+    @Test
     void guideKeepsTheKeysOfApacheProducersAtAGroupThatIsDown() throws Exception {
         start("-q 4");
         cluster.ok("topic rebalance orders");
