@@ -308,7 +308,11 @@ public final class TopicAdmin {
 
     /** Whether a change would hide queues, and their messages, from consumers. */
     public boolean removesReadQueues(Scope scope, String topic, TopicChange change) {
-        return locate(scope, topic).value().values().stream()
+        return removesReadQueues(locate(scope, topic), change);
+    }
+
+    private static boolean removesReadQueues(Survey<TopicConfig> found, TopicChange change) {
+        return found.value().values().stream()
                 .anyMatch(current -> change.applyTo(current).readQueues() < current.readQueues());
     }
 
@@ -364,7 +368,20 @@ public final class TopicAdmin {
 
     /** Changes the topic where it exists, and creates it nowhere. */
     public List<Outcome> update(Scope scope, String topic, TopicChange change) {
+        return update(scope, locate(scope, topic), topic, change);
+    }
+
+    /** As {@link #update}, after the operator was asked. A broker group that has returned since may have more read queues. */
+    public List<Outcome> updateAsConfirmed(Scope scope, String topic, TopicChange change) {
         Survey<TopicConfig> found = locate(scope, topic);
+        if (!change.confirmed().contains(ChangeTag.READ_QUEUES) && removesReadQueues(found, change)) {
+            throw AdminException.rejected("nothing was changed, because a broker group has more read queues of topic "
+                    + topic + " than a moment ago; repeat the change to see what it would hide");
+        }
+        return update(scope, found, topic, change);
+    }
+
+    private List<Outcome> update(Scope scope, Survey<TopicConfig> found, String topic, TopicChange change) {
         found.requireOneCluster();
         Map<String, Integer> queues = new TreeMap<>();
         found.value()

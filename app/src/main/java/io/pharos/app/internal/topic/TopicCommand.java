@@ -156,8 +156,8 @@ public final class TopicCommand extends CommandGroup {
             if (!risks.isEmpty()) {
                 confirm(String.join(", and ", risks));
             }
-            return output().outcomes(
-                            topics.update(scope.get(), topic, change.confirming(hidesQueues, !losses.isEmpty())));
+            return output().outcomes(topics.updateAsConfirmed(
+                    scope.get(), topic, change.confirming(hidesQueues, !losses.isEmpty())));
         }
     }
 

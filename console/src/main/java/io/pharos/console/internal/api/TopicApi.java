@@ -126,7 +126,7 @@ final class TopicApi {
                             .flatMap(preview -> preview.describe().stream())
                             .collect(Collectors.joining(" ")));
         }
-        return topics.update(scope(input), name, change.confirming(hidesQueues, !losses.isEmpty()));
+        return topics.updateAsConfirmed(scope(input), name, change.confirming(hidesQueues, !losses.isEmpty()));
     }
 
     private static TopicChange settings(Input input, String readField, String writeField) {
