@@ -172,6 +172,13 @@ class CatalogTest {
         await().until(() -> !isRegistered(name));
     }
 
+    /** Leaves a store as if Apache RocketMQ had run on it. It must no longer be new by then. */
+    private void stopForApache(String name) throws IOException {
+        await().until(() -> Files.notExists(directory.resolve(name).resolve("users-pending")));
+        stopGroup(name);
+        Files.createFile(directory.resolve(name).resolve("from-apache"));
+    }
+
     private void ok(String... lines) {
         Stream.of(lines).forEach(line -> cluster.ok(line + credentials));
     }
@@ -706,8 +713,7 @@ class CatalogTest {
         b.putTopic(new TopicConfig("jobs", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
         Messages.send(b, "jobs", "kept");
         stopGroup("a");
-        stopGroup("b");
-        Files.createFile(directory.resolve("b").resolve("from-apache"));
+        stopForApache("b");
 
         startGroup("b").call(unrecorded);
         stopGroup("b");
@@ -724,8 +730,7 @@ class CatalogTest {
     void groupThatHasMissedADeletionGivesThatUserToNoOtherGroup() throws Exception {
         stopGroup("b");
         ok("user delete shop -y");
-        stopGroup("a");
-        Files.createFile(directory.resolve("a").resolve("from-apache"));
+        stopForApache("a");
         startGroup("b");
 
         startGroup("a");
