@@ -108,13 +108,12 @@ public final class GoingBack {
                         () -> AdminException.rejected(broker + " runs Pharos before 1.4; upgrade it, or drain it"));
         List<String> steps = new ArrayList<>();
         List<String> losses = textsOf(own, GetWayBack.Kind.LOSS);
-        Roster members = Roster.read(client);
+        Scope cluster = new Scope(broker.ref().cluster(), List.of());
+        Roster members = Survey.of(client, cluster, BrokerClient::ref).members();
         add(
                 losses,
                 "the cluster-wide changes that a group has missed while it is down, because Apache RocketMQ cannot pass them on; start ",
-                members.missing(new Scope(broker.ref().cluster(), List.of())).stream()
-                        .map(RosterEntry::name)
-                        .toList(),
+                members.missing(cluster).stream().map(RosterEntry::name).toList(),
                 " first");
         losses.addAll(ClusterCatalog.risksOfRemoving(members, broker.name()));
         List<String> lanes = lanes();
