@@ -130,4 +130,12 @@ class LocalFilesTest {
         assertThat(new HomeCluster(directory).isStranger(claim, List.of(group), false))
                 .isEqualTo(isStranger);
     }
+
+    @Test
+    void storedPeersAreRead() throws IOException {
+        install("last-cluster-peers");
+        Files.move(directory.resolve("last-cluster-peers"), directory.resolve(HomeCluster.FILE));
+
+        assertThat(new HomeCluster(directory).last().knownPeers()).containsExactly("master:10911");
+    }
 }
