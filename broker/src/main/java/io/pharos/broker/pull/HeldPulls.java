@@ -18,6 +18,7 @@ import io.pharos.remoting.Connection;
 import io.pharos.store.Found;
 import io.pharos.store.QueueName;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,9 @@ final class HeldPulls {
 
     /** Response code FLOW_CONTROL: a pull is over a quota. Pull again; Apache RocketMQ's consumers do so in 20 ms. */
     private static final int FLOW_CONTROL = 215;
+
+    /** Apache RocketMQ's push consumers commit with each pull, and otherwise every 5 s. A barrier may wait for just that commit. */
+    private static final Duration MAX_HOLD_AT_BARRIER = Duration.ofMillis(500);
 
     private final LongPolls polls;
     private final LongPollQuota quota;
@@ -134,9 +138,9 @@ final class HeldPulls {
         private final PullMessage request;
         private final Caller caller;
         private final Connection connection;
-        private final long deadlineNanos;
         private final CompletableFuture<Reply> response = new CompletableFuture<>();
 
+        private volatile long deadlineNanos;
         private volatile TagSelection tags;
 
         /** The first offset that it has not been offered. It advances over messages that the filter rejects. */
@@ -190,6 +194,10 @@ final class HeldPulls {
                     polls.source().isWaiting(request.consumerGroup(), request.topic(), request.queueId(), offset);
             if (isWaiting) {
                 hasBacklog = true;
+                if (request.has(PullMessage.COMMIT) && polls.source().hasBarriers(request.topic())) {
+                    long now = clock.monotonicNanos();
+                    deadlineNanos = now + Math.min(deadlineNanos - now, MAX_HOLD_AT_BARRIER.toNanos());
+                }
             }
             return !isWaiting;
         }
