@@ -135,6 +135,12 @@ class StateContractTest {
                 cut(5, "OPEN"),
                 "slots 02 02 54 02 61",
                 cut(6, "CUT")));
+        HISTORIES.add(StateHistory.scripted(
+                "route-use",
+                shared,
+                "level 00000007",
+                cut(5, "SETTLED", "\"routeUse\":\"ORDER_CONF\","),
+                cut(6, "OPEN", "\"routeUse\":\"QUEUES_ONLY\",")));
         for (StateHistory history : HISTORIES) {
             try (StateReplica replica = new StateReplica(shared.resolve("replay-" + history), history.settings)) {
                 Path atCut = replica.applyTo(history, history.cut());
@@ -410,10 +416,14 @@ class StateContractTest {
 
     /** The record of broker group b, which gets the slot of a in topic T. */
     private static String cut(int version, String phase) {
+        return cut(version, phase, "");
+    }
+
+    private static String cut(int version, String phase, String members) {
         String json = """
         {"broker":"b","ends":[%d],"lateEnds":[3],"move":{"from":{"queues":{"a":1},"runs":[{"broker":"a","count":1,"home":"a"}],\
-        "unified":true,"version":4},"lost":[],"to":{"queues":{"b":1},"runs":[{"broker":"b","count":1,"home":"a"}],"unified":true,\
-        "version":%d},"waitsForRoutes":true},"phase":"%s","released":[],"targets":[0]}""".formatted(version, version, phase);
+        "unified":true,"version":4},"lost":[],%s"to":{"queues":{"b":1},"runs":[{"broker":"b","count":1,"home":"a"}],"unified":true,\
+        "version":%d},"waitsForRoutes":true},"phase":"%s","released":[],"targets":[0]}""".formatted(version, members, version, phase);
         return "slots 01 02 54 %02x%02x ".formatted(2 * json.length() % 128 + 128, 2 * json.length() / 128)
                 + text(json);
     }

@@ -7,6 +7,7 @@ import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.MoveSlots;
+import io.pharos.protocol.internal.order.RouteUse;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
 import java.time.Duration;
@@ -46,7 +47,8 @@ final class SlotLoad extends SteppedLoad {
                         from.isFixed() ? from : Slots.of(Map.of(master.name(), 2), true),
                         to.after(from, System.currentTimeMillis()),
                         false,
-                        List.of())));
+                        List.of(),
+                        number % 2 == 0 ? RouteUse.ORDER_CONF : RouteUse.QUEUES_ONLY)));
         send(2 * number + 1);
         receive();
     }

@@ -5,16 +5,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.scenario.Names;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.MessageQueueSelector;
 import org.apache.rocketmq.client.producer.SendCallback;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
@@ -60,21 +66,51 @@ final class ApacheApplications {
     static void sendWithKeys(Client client) throws MQClientException {
         DefaultMQProducer producer = producer(client);
         client.sendWithKeys(
-                send -> record(client, send, producer.send(message(send), new SelectMessageQueueByHash(), send.key)));
+                send -> record(client, send, producer.send(message(send), selectorFor(send.key), send.key)));
+    }
+
+    /** Applications bring their own formulas: a remainder, any other index, or a consistent hash of the queues' names. */
+    private static MessageQueueSelector selectorFor(String key) {
+        return switch (Math.floorMod(key.hashCode(), 5)) {
+            case 0 -> (queues, message, same) -> queues.get(scramble(key + "/" + queues.size()) % queues.size());
+            case 1 ->
+                (queues, message, same) ->
+                        Collections.max(queues, Comparator.comparing(queue -> scramble(key + queue)));
+            default -> new SelectMessageQueueByHash();
+        };
+    }
+
+    private static int scramble(String text) {
+        return new SplittableRandom(text.hashCode()).nextInt(Integer.MAX_VALUE);
     }
 
     static void listen(Client client) throws MQClientException {
-        DefaultMQPushConsumer consumer =
-                new DefaultMQPushConsumer(client.reading.group, signature(), new AllocateMessageQueueAveragely());
-        configure(client, consumer);
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-        consumer.subscribe(client.reading.topic, "*");
+        DefaultMQPushConsumer consumer = consumer(client);
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             messages.forEach(message -> client.process(new String(message.getBody(), UTF_8)));
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         consumer.start();
         client.keep(consumer::shutdown);
+    }
+
+    static void listenInOrder(Client client) throws MQClientException {
+        DefaultMQPushConsumer consumer = consumer(client);
+        consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+            messages.forEach(message -> client.process(new String(message.getBody(), UTF_8)));
+            return ConsumeOrderlyStatus.SUCCESS;
+        });
+        consumer.start();
+        client.keep(consumer::shutdown);
+    }
+
+    private static DefaultMQPushConsumer consumer(Client client) throws MQClientException {
+        DefaultMQPushConsumer consumer =
+                new DefaultMQPushConsumer(client.reading.group, signature(), new AllocateMessageQueueAveragely());
+        configure(client, consumer);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe(client.reading.topic, "*");
+        return consumer;
     }
 
     private static DefaultMQProducer producer(Client client) throws MQClientException {

@@ -41,6 +41,8 @@ public final class Applications {
             "apache-plain", new Consumer(Names.ORDERS, "", ApacheApplications::listen),
             "keys", new Consumer(Names.ORDERS, " --attribute key.max.inflight=1", PharosApplications::listenByPop),
             "orderly", new Consumer(Names.ORDERS, " --ordered", PharosApplications::listenInOrder),
+            "busy", new Consumer(Names.ORDERS, " --ordered", PharosApplications::listenSlowlyInOrder),
+            "apache-orderly", new Consumer(Names.ORDERS, " --ordered", ApacheApplications::listenInOrder),
             "polling", new Consumer(Names.ORDERS, " --ordered", PharosApplications::poll),
             "audit-orders", new Consumer(Names.ORDERS, "", PharosApplications::listen),
             "audit-archive", new Consumer(Names.ARCHIVE, "", PharosApplications::listen),

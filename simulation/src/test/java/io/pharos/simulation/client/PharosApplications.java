@@ -68,6 +68,14 @@ final class PharosApplications {
         client.keep(consumer(client).listenInOrder(message -> client.process(message.text())));
     }
 
+    /** One producer with keys keeps three of its threads busy. */
+    static void listenSlowlyInOrder(Client client) {
+        client.keep(consumer(client).listenInOrder(message -> {
+            Time.sleep(0.6);
+            client.process(message.text());
+        }));
+    }
+
     static void poll(Client client) {
         PollConsumer consumer = client.keep(consumer(client).startPolling());
         client.repeat(0.01, () -> {

@@ -1,11 +1,13 @@
 package io.pharos.simulation.rule;
 
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.scenario.Names;
+import io.pharos.simulation.scenario.Step.Verb;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -24,6 +26,9 @@ public final class BystanderRule {
 
     /** Offsets and the end of a move reach the other groups in this time. */
     private static final double QUIET_SECONDS = 40;
+
+    /** A barrier opens sooner after the consumer's next commit. */
+    private static final double PAUSE_SECONDS = 7;
 
     private final History history;
     private final Conditions conditions;
@@ -44,9 +49,22 @@ public final class BystanderRule {
                 .filter(send -> send.key == null && !send.topic.equals(Names.SCRATCH))
                 .filter(send -> send.failure() != null || hasVanished(send))
                 .filter(send -> !awaitsMissedChange(send))
-                .filter(send -> conditions.isSettled(send.start(), send.end() + 1)
+                .filter(send -> (conditions.isSettled(send.start(), send.end() + 1) || hasAnotherGroupToTry(send))
                         && conditions.acceptsSends(send.start(), send.end() + 1))
                 .map(send -> Finding.of(Finding.Kind.SEND_FAILED, send.client, "%s", send));
+    }
+
+    /** A synchronous send survives a broker's death at once, also while the keys pass through a group that joins or is drained. */
+    private boolean hasAnotherGroupToTry(Send send) {
+        return send.client.equals("apache-sync")
+                && history.outages.size() == 1
+                && history.outages.stream().allMatch(outage -> outage.kind == Verb.KILL && outage.group != null)
+                && history.commands.stream()
+                        .noneMatch(command -> command.is("topic update")
+                                || command.is("fence")
+                                || command.is("restart")
+                                || command.exitCode() == Command.INTERRUPTED)
+                && history.sends.stream().noneMatch(other -> other.client.matches("(go|proxy)-keyed"));
     }
 
     /** A group refuses a topic that has changed in its absence, while a group that may have the change is down. */
@@ -71,13 +89,26 @@ public final class BystanderRule {
         return history.sends.stream()
                 .filter(send -> send.topic.equals(Names.ORDERS) && reading.topic.equals(Names.ORDERS))
                 .filter(send -> reading.processedAt(send) > send.end() + limit && loss.isOwed(send))
-                .filter(send -> hadNoReasonToWait(reading, send, limit))
+                .filter(send -> hadNoReasonToWait(reading, send, limit) && !isBusyWithReplay(reading, send))
                 .map(send -> Finding.of(
                         Finding.Kind.DELIVERY_DELAYED,
                         reading.group,
                         "%s was processed only at %.1f s",
                         send,
                         reading.processedAt(send)));
+    }
+
+    /** Whether a group had yet to finish its replay, and worked without a pause until it reached a message. */
+    private static boolean isBusyWithReplay(Reading reading, Send send) {
+        double last = send.end();
+        boolean hasReplayed = false;
+        for (Map.Entry<Send, Double> done : reading.processed.entrySet()) {
+            if (done.getValue() > last && done.getValue() < last + PAUSE_SECONDS) {
+                last = done.getValue();
+                hasReplayed |= done.getKey().end() < reading.start();
+            }
+        }
+        return reading.isReplay && hasReplayed && last >= reading.processedAt(send);
     }
 
     private boolean hadNoReasonToWait(Reading reading, Send send, double limit) {

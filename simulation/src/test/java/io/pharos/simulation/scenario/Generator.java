@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
  * combinations likelier. Its episodes put a failure after a change, inside one, or around several.
  */
 public final class Generator {
-    private static final List<String> ORDERED_CONSUMERS = List.of("keys", "orderly", "polling");
+    private static final List<String> ORDERED_CONSUMERS = List.of("keys", "orderly", "polling", "apache-orderly");
     private static final String RESTART = "restart --wait 3m";
 
     /** A frozen broker counts as down once its registration has expired. */
@@ -71,7 +71,8 @@ public final class Generator {
                     .forEach(consumers::add);
             consumers.forEach(name -> add("start %s", name));
             add("start keyed");
-            startSome(25, "apache-keyed", "go-keyed", "proxy-keyed");
+            startSome(50, "apache-keyed");
+            startSome(20, "go-keyed", "proxy-keyed");
             if (chance(45)) {
                 add("start %s", oneOf(List.of("plain", "apache-plain")));
                 startSome(50, "keyless", "apache-sync", "apache-async", "apache-oneway");

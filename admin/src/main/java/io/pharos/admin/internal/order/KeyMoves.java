@@ -112,30 +112,27 @@ public final class KeyMoves {
                         .filter(topics::contains)
                         .map(this::topic)
                         .filter(topic -> topic.canKeepOrder(joining))
-                        .toList());
+                        .toList(),
+                Limits.of(joining, Limits.UNLIMITED));
     }
 
-    private void preview(SlotSurvey all, List<TopicSlots> topics) {
+    private void preview(SlotSurvey all, List<TopicSlots> topics, Limits after) {
         topics.stream()
                 .limit(MAX_PREVIEWS)
-                .map(TopicSlots::name)
-                .forEach(
-                        name -> client.noticeOnce("keys of " + name, () -> MovePreview.of(client, name, all.of(name))));
+                .forEach(topic -> client.noticeOnce(
+                        "keys of " + topic.name(),
+                        () -> MovePreview.of(client, topic.name(), all.of(topic.name()), topic.expectsDetour(after))));
         if (topics.size() > MAX_PREVIEWS) {
             client.noticeOnce(
                     "keys", () -> List.of("the keys of " + (topics.size() - MAX_PREVIEWS) + " more topics move too"));
         }
     }
 
-    /** As {@link #fix}, and says what their move means. */
-    private List<TopicSlots> prepare(
-            SlotSurvey all,
-            @Nullable String only,
-            Predicate<TopicSlots> isAffected,
-            Set<String> joining,
-            boolean mayRaiseLevel) {
-        List<TopicSlots> fixed = fix(all, only, isAffected, joining, mayRaiseLevel);
-        preview(all, fixed);
+    /** As {@link #fix} before a group leaves, and says what the move means. */
+    private List<TopicSlots> prepareLeave(Limits leave, Predicate<TopicSlots> isAffected, boolean mayRaiseLevel) {
+        SlotSurvey all = SlotSurvey.read(client, null);
+        List<TopicSlots> fixed = fix(all, null, isAffected, Set.of(), mayRaiseLevel);
+        preview(all, fixed, leave);
         return fixed;
     }
 
@@ -237,22 +234,15 @@ public final class KeyMoves {
 
     /** Moves the keys away from a broker group. Call it before its writes stop. */
     public void leave(String broker) {
-        Set<String> leaving = Set.of(broker);
-        await(
-                prepare(SlotSurvey.read(client, null), null, topic -> topic.needsMoveFrom(leaving), Set.of(), true),
-                Limits.of(leaving, 0),
-                Goal.LEFT);
+        Limits leave = Limits.plannedLeave(broker);
+        await(prepareLeave(leave, topic -> topic.needsMoveFrom(Set.of(broker)), true), leave, Goal.LEFT);
     }
 
     /** One step of {@link #leave} for a restart. Returns a topic of which a producer may still send keys to the group. */
     public Optional<String> stepToLeave(String broker) {
-        Set<String> leaving = Set.of(broker);
-        Predicate<TopicSlots> isAffected = topic -> topic.needsMoveFrom(leaving) || topic.hasJustLeft(broker);
-        return poll(
-                        prepare(SlotSurvey.read(client, null), null, isAffected, Set.of(), false),
-                        Limits.of(leaving, 0),
-                        Goal.UNUSED)
-                .map(TopicSlots::name);
+        Limits leave = Limits.plannedLeave(broker);
+        Predicate<TopicSlots> isAffected = topic -> topic.needsMoveFrom(Set.of(broker)) || topic.hasJustLeft(broker);
+        return poll(prepareLeave(leave, isAffected, false), leave, Goal.UNUSED).map(TopicSlots::name);
     }
 
     /** One step of the wait for the keys after some groups accept writes again. Returns a topic whose keys are still moving. */
@@ -283,7 +273,7 @@ public final class KeyMoves {
         try {
             List<TopicSlots> topics = fix(all, only, topic -> topic.needsMoveFrom(brokers), Set.of(), false);
             if (!running.isEmpty()) {
-                preview(all, topics);
+                preview(all, topics, Limits.of(brokers, 0));
             }
             topics.forEach(topic -> topic.slots().owners().stream()
                     .filter(owner -> brokers.contains(owner) && !running.contains(owner))
@@ -363,7 +353,8 @@ public final class KeyMoves {
         try {
             SlotSurvey all = SlotSurvey.readIfPossible(client);
             warnOfApache(all, brokers, only);
-            topics = prepare(all, only, topic -> topic.needsMoveTo(brokers), Set.of(), false);
+            topics = fix(all, only, topic -> topic.needsMoveTo(brokers), Set.of(), false);
+            preview(all, topics, Limits.of(brokers, Limits.UNLIMITED));
         } catch (AdminException failure) {
             client.warn(
                     "keys may move without order, so newer messages can overtake older ones: " + failure.getMessage());
@@ -431,7 +422,9 @@ public final class KeyMoves {
     /** A broker refuses the sends to a closed queue at once, so no producer may be using that any longer. */
     private <T> T around(@Nullable String only, Predicate<TopicSlots> isAffected, Limits after, Supplier<T> change) {
         Set<String> brokers = after.queues().keySet();
-        List<TopicSlots> topics = prepare(SlotSurvey.read(client, null), only, isAffected, brokers, true);
+        SlotSurvey all = SlotSurvey.read(client, null);
+        List<TopicSlots> topics = fix(all, only, isAffected, brokers, true);
+        preview(all, topics, after);
         await(topics, after, Goal.UNUSED);
         T result = change.get();
         follow(topics, brokers);

@@ -28,7 +28,8 @@ final class MovePreview {
     private MovePreview() {}
 
     /** {@code statuses} are from a query for all topics, which names only each topic's own groups. */
-    static List<String> of(AdminClient client, String topic, Map<BrokerClient, GetSlots.Status> statuses) {
+    static List<String> of(
+            AdminClient client, String topic, Map<BrokerClient, GetSlots.Status> statuses, boolean isDetour) {
         long routeSeconds = statuses.values().stream()
                         .anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE))
                 ? max(client, statuses.keySet(), broker -> broker.config().number("permissionGraceSeconds"))
@@ -37,7 +38,11 @@ final class MovePreview {
                 .flatMap(status -> status.readers().started().stream())
                 .collect(Collectors.toSet());
         StringBuilder summary = new StringBuilder("the keys of topic " + topic + " move in order");
-        if (routeSeconds > 0) {
+        if (routeSeconds > 0 && isDetour) {
+            summary.append(", through the queues of one broker group, in two or three steps of ")
+                    .append(routeSeconds)
+                    .append(" s");
+        } else if (routeSeconds > 0) {
             summary.append(", through one queue for about ")
                     .append(2 * routeSeconds)
                     .append(" s, so an orderly consumer processes about ")

@@ -15,6 +15,7 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.order.Detour;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
@@ -320,6 +321,20 @@ final class TopicSlots {
         offers.keySet().retainAll(running());
         return new WantedSlots(
                 slots(), route, offers, WantedSlots.needsAbandoned(slots(), route) ? abandoned() : Set.of(), limits);
+    }
+
+    /** Whether the keys would take a {@link Detour} for a change. A group that joins is expected to get as many queues as the others. */
+    boolean expectsDetour(Limits after) {
+        Map<String, Integer> hubs = new HashMap<>(routedQueues());
+        int usual = hubs.values().stream().reduce(0, Math::max);
+        after.queues().forEach((broker, count) -> {
+            if (count == Limits.UNLIMITED) {
+                hubs.putIfAbsent(broker, usual);
+            } else if (!after.planned().contains(broker)) {
+                hubs.put(broker, count);
+            }
+        });
+        return Detour.isPossible(hubs) && wanted(after).mayPublishOrderConf();
     }
 
     private Set<String> abandoned() {

@@ -29,6 +29,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.MoveSlots;
+import io.pharos.protocol.internal.order.RouteUse;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.roster.KeyLayout;
@@ -322,6 +323,38 @@ class KeyMovesTest {
         PullMessage pull =
                 new PullMessage(false, group, "orders", 0, 0, 8, PullMessage.SUBSCRIPTION, 0, 0, "*", 0, "TAG", null);
         return Records.of(broker.call(pull, ResponseCode.PULL_NOT_FOUND).body()).size();
+    }
+
+    @Test
+    void pullAtABarrierEndsEarlySoThatTheNextOneCommits() throws Exception {
+        moveOneKey();
+        int flags = PullMessage.SUBSCRIPTION | PullMessage.SUSPEND | PullMessage.COMMIT;
+        PullMessage pull =
+                new PullMessage(false, "billing", "orders", 0, 0, 8, flags, 0, 3_600_000, "*", 0, "TAG", null);
+
+        assertThat(brokers.get("broker-b")
+                        .call(pull, ResponseCode.PULL_NOT_FOUND)
+                        .code())
+                .isEqualTo(ResponseCode.PULL_NOT_FOUND);
+    }
+
+    @Test
+    void producerThatIgnoresOrderConfRulesOutDetoursAlsoAfterARestart() throws Exception {
+        graceSeconds = 1;
+        start("-q 4");
+        Messages.send(brokers.get("broker-a"), "orders", "from Java");
+        brokers.values().forEach(broker -> broker.commit("billing", "orders", 0, 0));
+        assertThat(cluster.expect(0, "topic update orders -q 5").err())
+                .contains("through the queues of one broker group");
+        assertThat(status().previous().routeText()).isEqualTo("broker-b:5;broker-b:5");
+
+        Messages.send(brokers.get("broker-a"), "orders", "from the proxy", "__SHARDINGKEY=k");
+        assertThat(cluster.expect(0, "topic update orders -q 6").err()).contains("through one queue");
+        assertThat(status().previous().routeText()).isEqualTo("broker-a:1");
+
+        cluster.stopBroker("broker-b");
+        startBroker("broker-b");
+        assertThat(status().offer().routeUse()).isEqualTo(RouteUse.QUEUES_ONLY);
     }
 
     @Test

@@ -45,13 +45,22 @@ final class IdleProducers implements MasterService {
         inherited = Map.of();
     }
 
-    /** A move records the kinds of producers, so only the sends since the latest one are unknown. */
     boolean mayExist(String topic) {
+        return mayExist(topic, true);
+    }
+
+    /** The same without Apache RocketMQ's Java client. */
+    boolean mayExistOutsideJava(String topic) {
+        return mayExist(topic, false);
+    }
+
+    /** A move records the kinds of producers, so only the sends since the latest one are unknown. */
+    private boolean mayExist(String topic, boolean countsJava) {
         Slots slots = readers.queues().table().latest(topic).move().to();
         return inherited.getOrDefault(topic, -1L) == slots.version()
                 && (!slots.isFixed()
                         || slots.owners().contains(context.config().get().get(BrokerKeys.BROKER_NAME)))
-                && (awaitsHeartbeats() || isAnyConnected())
+                && (awaitsHeartbeats() || isAnyConnected(countsJava))
                 && readers.hasHadMessages(topic);
     }
 
@@ -62,7 +71,7 @@ final class IdleProducers implements MasterService {
     }
 
     /** Leaves out Pharos's client, and gRPC producers, whose groups have the names of their topics. */
-    private boolean isAnyConnected() {
+    private boolean isAnyConnected(boolean countsJava) {
         Map<String, List<GetAllProducerInfo.Producer>> groups =
                 readers.queues().clients().producersByGroup();
         Set<String> apacheJava = groups.getOrDefault(INNER_GROUP, List.of()).stream()
@@ -71,7 +80,7 @@ final class IdleProducers implements MasterService {
         return groups.entrySet().stream()
                 .filter(group -> !group.getKey().equals(INNER_GROUP))
                 .anyMatch(group -> group.getValue().stream()
-                        .anyMatch(producer -> apacheJava.contains(producer.clientId())
+                        .anyMatch(producer -> (countsJava && apacheJava.contains(producer.clientId()))
                                 || (!"JAVA".equals(producer.language())
                                         && readers.topics().find(group.getKey()) == null)));
     }

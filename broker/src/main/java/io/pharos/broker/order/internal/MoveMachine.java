@@ -8,9 +8,11 @@ import io.pharos.protocol.internal.order.WantedSlots;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +69,7 @@ final class MoveMachine {
         PLAN
     }
 
-    private record Limit(int queues, boolean isLost, long nanos) {}
+    private record Limit(int queues, boolean isLost, boolean isPlanned, long nanos) {}
 
     MoveMachine(String ownName) {
         this.ownName = ownName;
@@ -164,7 +166,13 @@ final class MoveMachine {
             if (queues == Limits.UNLIMITED) {
                 limits.remove(broker);
             } else if (limits.size() < MAX_LIMITS) {
-                limits.put(broker, new Limit(queues, asked.lost().contains(broker), now));
+                limits.put(
+                        broker,
+                        new Limit(
+                                queues,
+                                asked.lost().contains(broker),
+                                asked.planned().contains(broker),
+                                now));
             }
         });
         return !before.equals(limits(now));
@@ -180,11 +188,16 @@ final class MoveMachine {
         return new Limits(
                 limits.entrySet().stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, limit -> limit.getValue().queues)),
-                limits.entrySet().stream()
-                        .filter(limit -> limit.getValue().isLost)
-                        .map(Map.Entry::getKey)
-                        .toList(),
-                unifies && isWithin(askedNanos, LIMIT_LIFETIME, now));
+                groupsWith(Limit::isLost),
+                unifies && isWithin(askedNanos, LIMIT_LIFETIME, now),
+                groupsWith(Limit::isPlanned));
+    }
+
+    private List<String> groupsWith(Predicate<Limit> selected) {
+        return limits.entrySet().stream()
+                .filter(limit -> selected.test(limit.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The move that the leading master begins now. */

@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.KeyedSend;
+import io.pharos.protocol.internal.order.RouteUse;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Exchange;
@@ -31,6 +32,7 @@ public final class SendGate {
     private static final class Traffic {
         final Set<GetSlots.Placement> producers = new CopyOnWriteArraySet<>();
         final AtomicInteger inFlight = new AtomicInteger();
+        volatile boolean usesQueuesOnly;
 
         /** Not null while keyed sends are refused, so that the earlier ones can end. Completes then. */
         volatile @Nullable CompletableFuture<Void> closed;
@@ -64,6 +66,10 @@ public final class SendGate {
         Long version = KeyedSend.versionOf(header);
         if (version == null) {
             topic.producers.add(GetSlots.Placement.ROUTE);
+            if (!topic.usesQueuesOnly
+                    && RouteUse.ofSend(exchange.command().language(), send.properties()) == RouteUse.QUEUES_ONLY) {
+                topic.usesQueuesOnly = true;
+            }
             return handler.get();
         }
         topic.inFlight.incrementAndGet();
@@ -129,6 +135,12 @@ public final class SendGate {
     Set<GetSlots.Placement> producersOf(String topic) {
         Traffic own = traffic.get(topic);
         return own == null ? Set.of() : own.producers;
+    }
+
+    /** See {@link RouteUse#QUEUES_ONLY}. */
+    boolean usesQueuesOnly(String topic) {
+        Traffic own = traffic.get(topic);
+        return own != null && own.usesQueuesOnly;
     }
 
     boolean getsKeys(String topic) {

@@ -10,6 +10,7 @@ import io.pharos.protocol.internal.order.ExchangeSlots.Answer;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.QueueOffer;
+import io.pharos.protocol.internal.order.RouteUse;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.order.WantedSlots;
@@ -27,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -249,7 +251,16 @@ public final class SlotExchange {
                 openQueues(topic),
                 gate.producersOf(topic).contains(GetSlots.Placement.ROUTE)
                         || table.latest(topic).move().waitsForRoutes()
-                        || idleProducers.mayExist(topic));
+                        || idleProducers.mayExist(topic),
+                routeUse(topic));
+    }
+
+    private @Nullable RouteUse routeUse(String topic) {
+        if (gate.usesQueuesOnly(topic)
+                || table.of(topic).stream().anyMatch(cut -> cut.move().routeUse() == RouteUse.QUEUES_ONLY)) {
+            return RouteUse.QUEUES_ONLY;
+        }
+        return idleProducers.mayExistOutsideJava(topic) ? null : RouteUse.ORDER_CONF;
     }
 
     /** The phase of the move to a version, as a command needs it. */

@@ -59,7 +59,7 @@ final class Verdict implements HeldKeys {
                 if (cut.version() == barrier.version) {
                     targets.remove(target);
                 }
-                Set<Place> late = cut.move().waitsForRoutes() ? cut.move().sourcesByRemainder(target) : Set.of();
+                Set<Place> late = cut.move().waitsForRoutes() ? cut.move().lateSourcesOf(target) : Set.of();
                 for (Place source : cut.move().sourcesOf(target)) {
                     if (waitsFor(source, cut)
                             && stageAt(source) < 2 * cut.version() + (late.contains(source) ? 1 : 0)) {

@@ -49,7 +49,8 @@ class MoveMachineTest {
                 Map.of(),
                 null,
                 null);
-        Map<String, QueueOffer> offers = Map.of("a", new QueueOffer(1, false), "b", new QueueOffer(queuesOfB, false));
+        Map<String, QueueOffer> offers =
+                Map.of("a", new QueueOffer(1, false, null), "b", new QueueOffer(queuesOfB, false, null));
         return machine.plan(new WantedSlots(AFTER, route, offers, Set.of(), machine.limits(now)), now, 0)
                 .map(move -> move.to().routeText());
     }
@@ -72,7 +73,7 @@ class MoveMachineTest {
 
     @Test
     void onlyTheFirstAbleMasterPlansAndOnlyOnceAllHaveSettled() {
-        assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, new QueueOffer(1, false)), ROUTES, 0))
+        assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, new QueueOffer(1, false, null)), ROUTES, 0))
                 .isEqualTo(Step.NONE);
         assertThat(machine.stepFor(SETTLED, peer(Phase.OPEN, null), ROUTES, 0)).isEqualTo(Step.NONE);
         assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, null), ROUTES, 0))

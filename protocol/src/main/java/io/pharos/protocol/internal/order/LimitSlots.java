@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * LIMIT_SLOTS (31296): tells a master which queues of a topic are about to close, so that the masters move the keys away first.
  * An extension.
  *
- * <p>Responses: 0; 3 from Pharos 1.3.0. A limit ends when its queues have closed, or a minute after the last request.
+ * <p>Responses: 0; 3 from Pharos 1.3.0. A limit ends when its queues have closed, or 30 s after the last request.
  *
  * @param limits {@link Limits} as JSON
  */
@@ -28,12 +28,22 @@ public record LimitSlots(String topic, String limits) implements HeaderRequest {
      * @param queues the most queues that each of these broker groups may have keys in
      * @param lost the groups whose keys move without order if they do not respond
      * @param unifies whether all producers are to use one formula
+     * @param planned the groups that are in no hurry to lose their keys, so that a {@link Detour} may lead through them
      */
-    public record Limits(Map<String, Integer> queues, List<String> lost, boolean unifies) {
+    public record Limits(Map<String, Integer> queues, List<String> lost, boolean unifies, List<String> planned) {
         public static final Limits NONE = new Limits(Map.of(), List.of(), false);
 
         /** Ends an earlier limit. */
         public static final int UNLIMITED = Integer.MAX_VALUE;
+
+        public Limits(Map<String, Integer> queues, List<String> lost, boolean unifies) {
+            this(queues, lost, unifies, List.of());
+        }
+
+        /** No keys for a group that is drained or restarted. */
+        public static Limits plannedLeave(String broker) {
+            return new Limits(Map.of(broker, 0), List.of(), false, List.of(broker));
+        }
 
         /** The same number of queues for some groups. */
         public static Limits of(Collection<String> brokers, int queues) {

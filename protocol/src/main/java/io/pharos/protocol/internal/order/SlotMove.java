@@ -5,14 +5,29 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of a topic's slots. Immutable. Its JSON form is stored.
  *
  * @param waitsForRoutes whether some producers choose queues from a cached route, and so use the old slots for a while
  * @param lost the broker groups that were removed by force, for whose messages nothing waits
+ * @param routeUse {@code ORDER_CONF} in a step of a {@link Detour}, {@code QUEUES_ONLY} if a producer has ruled that out, or else null
  */
-public record SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String> lost) {
+public record SlotMove(
+        Slots from,
+        Slots to,
+        boolean waitsForRoutes,
+        List<String> lost,
+        @Nullable RouteUse routeUse) {
+    public SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String> lost) {
+        this(from, to, waitsForRoutes, lost, null);
+    }
+
+    private boolean isDetour() {
+        return routeUse == RouteUse.ORDER_CONF;
+    }
+
     /** Whether any key may change its slot. Otherwise whole slots move. */
     public boolean remapsKeys() {
         return from.isFixed()
@@ -29,15 +44,28 @@ public record SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String
     /** The other queues that may have earlier messages of the keys that a queue has after the move. */
     public Set<Place> sourcesOf(Place target) {
         if (!remapsKeys() || from.unified() || gathers()) {
-            return sourcesByRemainder(target);
+            return lateSourcesOf(target);
         }
         Set<Place> all = new HashSet<>(to.places().contains(target) ? from.places() : List.of());
         all.remove(target);
         return all;
     }
 
-    /** Those of them from which a key can come if its slot is the remainder of its hash. */
-    public Set<Place> sourcesByRemainder(Place target) {
+    /** Those of them to which producers with an old route may go on sending these keys. */
+    public Set<Place> lateSourcesOf(Place target) {
+        if (!isDetour()) {
+            return sourcesByRemainder(target);
+        }
+        Set<Place> after = new HashSet<>(to.places());
+        Set<Place> sources = new HashSet<>(after.contains(target) ? from.places() : List.of());
+        if (sources.contains(target)) {
+            sources.removeAll(after);
+        }
+        return sources;
+    }
+
+    /** The queues from which a key can come if its slot is the remainder of its hash. */
+    private Set<Place> sourcesByRemainder(Place target) {
         List<Place> before = from.places();
         List<Place> after = to.places();
         int period = gcd(before.size(), after.size());
@@ -59,7 +87,7 @@ public record SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String
         Set<String> names = new TreeSet<>();
         List<Place> before = from.places();
         List<Place> after = to.places();
-        if (remapsKeys()) {
+        if (remapsKeys() || isDetour()) {
             names.addAll(from.owners());
             names.addAll(to.owners());
             names.addAll(gathers() ? from.queues().keySet() : Set.of());

@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.order;
 
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
+import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
@@ -131,10 +132,30 @@ public record WantedSlots(
     public Optional<SlotMove> next(long nowMillis) {
         List<String> lost = current.owners().stream().filter(this::isLost).toList();
         boolean waits = waitsForRoutes() && !onlyFollowsAnOutage(lost);
-        return target().flatMap(
-                        target -> awaited().isEmpty() ? Optional.of(waits ? stepTo(target) : target) : confined())
-                .map(to -> new SlotMove(origin(), to.after(current, nowMillis), waits, lost))
+        Optional<Slots> detour = target().filter(target -> waits && awaited().isEmpty() && mayPublishOrderConf())
+                .flatMap(target -> new Detour(target, hubs()).stepFrom(current));
+        boolean isRuledOut = offers.values().stream().anyMatch(offer -> offer.routeUse() == RouteUse.QUEUES_ONLY);
+        RouteUse use = detour.isPresent() ? RouteUse.ORDER_CONF : isRuledOut ? RouteUse.QUEUES_ONLY : null;
+        return detour.or(() -> target().flatMap(target ->
+                        awaited().isEmpty() ? Optional.of(waits ? stepTo(target) : target) : confined()))
+                .map(to -> new SlotMove(origin(), to.after(current, nowMillis), waits, lost, use))
                 .filter(move -> move.participants().stream().allMatch(name -> takesPart(name) || lost.contains(name)));
+    }
+
+    /** Whether each producer would use the slots of a {@link Detour} as they are. One that stays in its zone gets other ones. */
+    public boolean mayPublishOrderConf() {
+        return offers.values().stream().allMatch(offer -> offer.routeUse() == RouteUse.ORDER_CONF)
+                && route.brokers().stream().map(BrokerData::zoneName).distinct().count() == 1;
+    }
+
+    /** A group that is being fenced may be failing, so it gets no further keys. */
+    private Map<String, Integer> hubs() {
+        Map<String, Integer> hubs = queues();
+        current.owners().stream()
+                .filter(limits.planned()::contains)
+                .forEach(broker -> hubs.put(broker, openQueuesOf(broker)));
+        hubs.keySet().removeIf(broker -> routed(route, broker) == 0);
+        return hubs;
     }
 
     /** The producers that follow routes left the lost groups when those went down, so such a move changes nothing for them. */
@@ -150,7 +171,7 @@ public record WantedSlots(
 
     /**
      * While old routes are in use, a queue gets old and new messages mixed, so two queues that exchange keys would wait for each
-     * other for ever. The keys therefore gather in one queue first. That works whatever formula a producer has.
+     * other for ever. Without a detour, the keys therefore gather in one queue first. That works whatever formula a producer has.
      */
     private Slots stepTo(Slots target) {
         List<Slots.Place> before = current.places();

@@ -2,6 +2,7 @@ package io.pharos.protocol.internal.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.Slots.Place;
 import io.pharos.protocol.route.BrokerData;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class WantedSlotsTest {
@@ -26,16 +28,19 @@ class WantedSlotsTest {
     private Slots slots = Slots.of(routed, true).after(Slots.NONE, 1);
     private Limits limits = Limits.NONE;
     private boolean hasRoutedProducers;
+    private RouteUse routeUse = RouteUse.QUEUES_ONLY;
+    private boolean hasZones;
 
     private WantedSlots wanted() {
         List<BrokerData> brokers = new ArrayList<>();
         List<QueueData> queues = new ArrayList<>();
         routed.forEach((name, count) -> {
-            brokers.add(new BrokerData("cluster", name, new TreeMap<>(Map.of(0L, name + ":1")), null, false));
+            brokers.add(new BrokerData(
+                    "cluster", name, new TreeMap<>(Map.of(0L, name + ":1")), hasZones ? name : null, false));
             queues.add(new QueueData(name, 8, count, Permission.READ | (count > 0 ? Permission.WRITE : 0), 0));
         });
         Map<String, QueueOffer> offers = new HashMap<>();
-        open.forEach((name, count) -> offers.put(name, new QueueOffer(count, hasRoutedProducers)));
+        open.forEach((name, count) -> offers.put(name, new QueueOffer(count, hasRoutedProducers, routeUse)));
         return new WantedSlots(slots, new TopicRoute(brokers, queues, Map.of(), null, null), offers, abandoned, limits);
     }
 
@@ -44,7 +49,7 @@ class WantedSlotsTest {
         for (Optional<SlotMove> next = wanted().next(0); next.isPresent(); next = wanted().next(0)) {
             moves.add(next.get());
             slots = next.get().to();
-            assertThat(moves).hasSizeLessThan(3);
+            assertThat(moves).hasSizeLessThanOrEqualTo(routeUse == RouteUse.ORDER_CONF ? 3 : 2);
         }
         return moves;
     }
@@ -72,6 +77,93 @@ class WantedSlotsTest {
         hasRoutedProducers = true;
         limits = Limits.of(Set.of("a"), 0);
         assertThat(steps()).containsExactly("b:1", "b:4;c:4;d:2");
+    }
+
+    @Test
+    void keysOfJavaProducersPassThroughTheGroupThatJoinsOrIsDrained() {
+        hasRoutedProducers = true;
+        routeUse = RouteUse.ORDER_CONF;
+        limits = Limits.plannedLeave("c");
+        assertThat(steps()).containsExactly("a:1;c:3;c:4;c:4", "a:4;b:4");
+
+        limits = Limits.NONE;
+        assertThat(steps()).containsExactly("a:1;c:3;c:4;c:4", "a:4;b:4;c:4");
+    }
+
+    @Test
+    void groupThatIsBeingFencedLosesItsKeysInTheFirstStep() {
+        hasRoutedProducers = true;
+        routeUse = RouteUse.ORDER_CONF;
+        limits = Limits.of(Set.of("c"), 0);
+        assertThat(steps()).containsExactly("a:4;b:1;a:3;a:4", "b:4;b:4", "a:4;b:4");
+
+        limits = Limits.of(Set.of("b", "c"), 0);
+        assertThat(steps()).containsExactly("a:1", "a:4");
+    }
+
+    @Test
+    void keysGatherInOneQueueIfAProducerMayReadTheRouteDifferently() {
+        hasRoutedProducers = true;
+        routeUse = null;
+        limits = Limits.plannedLeave("c");
+        assertThat(steps()).containsExactly("a:1", "a:4;b:4");
+
+        routeUse = RouteUse.ORDER_CONF;
+        hasZones = true;
+        limits = Limits.NONE;
+        assertThat(steps()).containsExactly("a:1", "a:4;b:4;c:4");
+    }
+
+    @Test
+    void onlyAJavaSendWithoutAKeyShowsThatItsProducerReadsOrderConf() {
+        assertThat(RouteUse.ofSend(Language.JAVA, "KEYS\u0001k\u0002")).isEqualTo(RouteUse.ORDER_CONF);
+        assertThat(List.of(
+                        RouteUse.ofSend(Language.GO, ""),
+                        RouteUse.ofSend(Language.JAVA, "__SHARDINGKEY\u0001k\u0002"),
+                        RouteUse.ofSend(Language.JAVA, "__LITE_TOPIC\u0001k\u0002")))
+                .containsOnly(RouteUse.QUEUES_ONLY);
+    }
+
+    @Test
+    void randomDetoursEndAndNoKeyOvertakesOrWaitsInACircle() {
+        Random random = new Random(2);
+        hasRoutedProducers = true;
+        routeUse = RouteUse.ORDER_CONF;
+        for (int change = 0; change < 500; change++) {
+            set(String.valueOf((char) ('a' + random.nextInt(4))), 1 + random.nextInt(8));
+            limits = Limits.plannedLeave(String.valueOf((char) ('a' + random.nextInt(6))));
+            if (random.nextBoolean()) {
+                // The next change interrupts this move.
+                wanted().next(0).ifPresent(move -> {
+                    checkDetour(move);
+                    slots = move.to();
+                });
+            } else {
+                moves().forEach(WantedSlotsTest::checkDetour);
+                assertThat(slots.routeText())
+                        .isEqualTo(Slots.of(wanted().queues(), true).routeText());
+            }
+        }
+    }
+
+    /** A key keeps its index while the number of slots stays, and may get any other one when that changes. */
+    private static void checkDetour(SlotMove move) {
+        assertThat(MoveSlots.of("t", move).decodeMove()).isEqualTo(move);
+        List<Place> from = move.from().places();
+        List<Place> to = move.to().places();
+        for (int slot = 0; slot < to.size(); slot++) {
+            Set<Place> origins = new HashSet<>(from.size() == to.size() ? List.of(from.get(slot)) : from);
+            origins.remove(to.get(slot));
+            origins.removeAll(move.lateSourcesOf(to.get(slot)));
+            assertThat(origins).isEmpty();
+        }
+        Set<Place> awaited = Set.copyOf(to);
+        for (int depth = 0; depth < 3; depth++) {
+            awaited = awaited.stream()
+                    .flatMap(queue -> move.lateSourcesOf(queue).stream())
+                    .collect(Collectors.toSet());
+        }
+        assertThat(awaited).isEmpty();
     }
 
     @Test
@@ -132,7 +224,7 @@ class WantedSlotsTest {
 
         List<SlotMove> moves = moves();
 
-        assertThat(moves.get(0).sourcesByRemainder(new Place("a", 0))).hasSize(11);
+        assertThat(moves.get(0).lateSourcesOf(new Place("a", 0))).hasSize(11);
         assertThat(slots.routeText()).isEqualTo("a:4;b:4;c:4");
     }
 
@@ -162,7 +254,7 @@ class WantedSlotsTest {
             Place before = from.get(move.waitsForRoutes() ? random.nextInt(from.size()) : hash % from.size());
             Place after = to.get(move.waitsForRoutes() ? random.nextInt(to.size()) : hash % to.size());
             if (!before.equals(after)) {
-                assertThat(move.sourcesByRemainder(after)).contains(before);
+                assertThat(move.lateSourcesOf(after)).contains(before);
                 assertThat(move.participants()).contains(before.broker(), after.broker());
                 assertThat(move.waitsForRoutes() && !move.sourcesOf(before).isEmpty())
                         .as("a queue that gives and gets keys")
