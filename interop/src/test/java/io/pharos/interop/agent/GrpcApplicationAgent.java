@@ -51,7 +51,25 @@ public final class GrpcApplicationAgent {
 
     public static void main(String[] arguments) throws Exception {
         Ledger ledger = new Ledger(BackgroundCommands.LEDGER);
-        BackgroundCommands.serve(ledger, new GrpcApplicationAgent(arguments[0], ledger)::run);
+        GrpcApplicationAgent agent = new GrpcApplicationAgent(arguments[0], ledger);
+        agent.warmUp();
+        BackgroundCommands.serve(ledger, agent::run);
+    }
+
+    /**
+     * A JVM's first call loads gRPC while its deadline runs. Beside a whole batch, that deadline can pass before the request is
+     * sent, and the client 5.0.7 does not retry its start. So the first call happens before the programs run.
+     */
+    private void warmUp() throws ClientException, IOException {
+        try {
+            provider.newProducerBuilder()
+                    .setClientConfiguration(connection)
+                    .setTopics("absent")
+                    .build()
+                    .close();
+        } catch (IllegalStateException expected) {
+            System.err.println("warm-up has ended: " + expected.getCause());
+        }
     }
 
     private List<String> run(List<String> words) throws Exception {
