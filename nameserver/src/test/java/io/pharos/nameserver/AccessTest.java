@@ -88,6 +88,8 @@ class AccessTest {
             rig.start();
             PutKvConfig put = new PutKvConfig("space", "key", "value");
             assertThat(call(rig, FROM_REMOTE, put).code()).isEqualTo(ResponseCode.NO_PERMISSION);
+            assertThat(call(rig, FROM_REMOTE, put).remark())
+                    .contains("127.0.0.1, the proxy of 192.0.2.7:4711, is not among");
         }
         try (NameServerRig rig = new NameServerRig(directory)) {
             rig.start();

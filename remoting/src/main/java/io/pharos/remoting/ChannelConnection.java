@@ -10,6 +10,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.internal.CertificateNames;
 import io.pharos.remoting.internal.PausableConnection;
+import io.pharos.remoting.internal.ProxyAware;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The thread-safe view of a channel. Frames from other threads are collected in a lock-free list that the event loop
  * drains at once, so that the responses of many workers share one write.
  */
-final class ChannelConnection implements Connection, PausableConnection {
+final class ChannelConnection implements Connection, PausableConnection, ProxyAware {
     private static final AtomicReferenceFieldUpdater<ChannelConnection, @Nullable Outbound> OUTBOX =
             AtomicReferenceFieldUpdater.newUpdater(ChannelConnection.class, Outbound.class, "outbox");
     private static final AtomicReferenceFieldUpdater<ChannelConnection, @Nullable CloseCause> CAUSE =
@@ -69,8 +70,19 @@ final class ChannelConnection implements Connection, PausableConnection {
     }
 
     @Override
+    public @Nullable String proxyHost() {
+        return handler.hasProxySource() ? socketHost(context.channel()) : null;
+    }
+
+    @Override
     public boolean comesFrom(AddressList allowed) {
         return !handler.hidesPeer() && isListed(allowed, context.channel(), peer, handler.hasProxySource());
+    }
+
+    static @Nullable String socketHost(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress socket && socket.getAddress() != null
+                ? socket.getAddress().getHostAddress()
+                : null;
     }
 
     /** Whether the list contains both the socket's address and the peer, which may come from a PROXY header. */

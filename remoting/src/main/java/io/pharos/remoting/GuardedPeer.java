@@ -96,6 +96,11 @@ final class GuardedPeer extends ChannelDuplexHandler implements PortGuard.Peer, 
     }
 
     @Override
+    public @Nullable String proxyHost() {
+        return proxied ? ChannelConnection.socketHost(channel) : null;
+    }
+
+    @Override
     public boolean comesFrom(AddressList allowed) {
         return !hidden && ChannelConnection.isListed(allowed, channel, address, proxied);
     }

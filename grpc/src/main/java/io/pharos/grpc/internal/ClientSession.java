@@ -33,6 +33,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
+import io.pharos.remoting.internal.ProxyAware;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * A client id, which outlives single streams and connections. The broker's registry of clients sees it as one connection, and
  * its requests to the client become telemetry commands. Thread-safe.
  */
-final class ClientSession implements VerifiedConnection {
+final class ClientSession implements VerifiedConnection, ProxyAware {
     /** Clients reopen a broken stream after a second. */
     private static final long RECONNECT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -482,6 +483,11 @@ final class ClientSession implements VerifiedConnection {
     @Override
     public String peer() {
         return caller.peer();
+    }
+
+    @Override
+    public @Nullable String proxyHost() {
+        return caller.proxyHost();
     }
 
     @Override

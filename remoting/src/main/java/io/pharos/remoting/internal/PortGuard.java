@@ -36,7 +36,7 @@ public interface PortGuard {
     boolean isOpen(long peerId);
 
     /** An admitted connection. The methods mean the same as those of a remoting connection. */
-    interface Peer {
+    interface Peer extends ProxyAware {
         long id();
 
         Channel channel();

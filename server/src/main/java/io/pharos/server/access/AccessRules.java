@@ -12,6 +12,7 @@ import io.pharos.remoting.Gate;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
+import io.pharos.remoting.internal.ProxyAware;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -212,7 +213,13 @@ public final class AccessRules {
 
     private String notListed(Rule rule, AddressList allowed, Connection connection) {
         String key = rule.name() + "Allow";
-        return Quoted.bounded(connection.peer()) + " is not among the addresses that may send it (" + key + "="
+        String unlisted = Quoted.bounded(connection.peer());
+        if (connection instanceof ProxyAware proxied
+                && proxied.proxyHost() != null
+                && allowed.contains(connection.peer())) {
+            unlisted = proxied.proxyHost() + ", the proxy of " + unlisted + ",";
+        }
+        return unlisted + " is not among the addresses that may send it (" + key + "="
                 + allowed
                 + "); send it from one of those, or add the address to " + key
                 + " in the " + server + "'s configuration file and restart it";

@@ -5,9 +5,11 @@ import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.access.AddressList;
+import io.pharos.remoting.internal.ProxyAware;
 import io.pharos.server.access.Plane;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +101,7 @@ final class Evaluator {
     @Nullable
     Denial deny(Account account, List<Need> needs, Plane plane, Connection connection) {
         for (Need need : needs) {
-            Denial denial = denial(account, need, decide(account, need, plane, connection::comesFrom));
+            Denial denial = denial(account, need, connection, comesFrom -> decide(account, need, plane, comesFrom));
             if (denial != null) {
                 return denial;
             }
@@ -107,13 +109,19 @@ final class Evaluator {
         return null;
     }
 
-    static @Nullable Denial denial(Account account, Need need, Decision decision) {
-        return decision.allowed
-                ? null
-                : new Denial(
-                        Denial.Cause.UNAUTHORIZED,
-                        account.name(),
-                        need,
-                        decision.entry == null ? "no matched policies." : "the decision is deny.");
+    /** Null if the need is allowed. The reason names the connection's proxy if the client's own address has the right. */
+    static @Nullable Denial denial(
+            Account account, Need need, Connection connection, Function<Predicate<AddressList>, Decision> decide) {
+        Decision decision = decide.apply(connection::comesFrom);
+        if (decision.allowed) {
+            return null;
+        }
+        String reason = decision.entry == null ? "no matched policies." : "the decision is deny.";
+        if (connection instanceof ProxyAware proxied
+                && proxied.proxyHost() != null
+                && decide.apply(addresses -> addresses.contains(connection.peer())).allowed) {
+            reason += " The client's address is allowed, but its proxy " + proxied.proxyHost() + " is not.";
+        }
+        return new Denial(Denial.Cause.UNAUTHORIZED, account.name(), need, reason);
     }
 }

@@ -207,7 +207,8 @@ public final class RequestChecks {
                         : Evaluator.denial(
                                 account,
                                 need,
-                                access.evaluator.byEntries(account, need, exchange.connection()::comesFrom));
+                                exchange.connection(),
+                                comesFrom -> access.evaluator.byEntries(account, need, comesFrom));
                 if (denial != null) {
                     throw access.refuse(denial, exchange.connection());
                 }

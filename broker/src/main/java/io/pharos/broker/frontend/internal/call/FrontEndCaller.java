@@ -5,15 +5,17 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.remoting.internal.PortGuard;
+import io.pharos.remoting.internal.ProxyAware;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** The client of one call of a front end, as the broker sees it. It is open until the call ends. Thread-safe. */
-public abstract class FrontEndCaller implements VerifiedConnection {
+public abstract class FrontEndCaller implements VerifiedConnection, ProxyAware {
     private final PortGuard.Peer peer;
     private final CompletableFuture<Void> aborted = new CompletableFuture<>();
     private volatile boolean closed;
@@ -62,6 +64,11 @@ public abstract class FrontEndCaller implements VerifiedConnection {
     @Override
     public final String peer() {
         return peer.address();
+    }
+
+    @Override
+    public final @Nullable String proxyHost() {
+        return peer.proxyHost();
     }
 
     @Override
