@@ -20,6 +20,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
+import io.pharos.protocol.internal.access.AclResource;
 import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
@@ -29,25 +30,32 @@ import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.internal.PortGuard;
+import io.pharos.suite.internal.Prerequisites;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testcluster.BrokerNode;
 import io.pharos.testcluster.TestCluster;
 import io.pharos.testcluster.Users;
 import io.pharos.testkit.TestCertificate;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Users, rights, quotas and TLS. The topics are on the group b, so a forwards all requests. */
 @Tag(Tags.INTEGRATION)
@@ -94,11 +102,15 @@ class HttpAccessTest {
 
     /** Creates a user, and a topic of the same name on which it has these rights. */
     private void addUser(String name, AclAction... actions) {
+        addUser(name, Map.of(), AclEntry.allow("Topic:" + name, actions));
+    }
+
+    private void addUser(String name, Map<String, String> topicAttributes, AclEntry onTopic) {
         asRoot(
                 cluster.broker("b-1"),
-                new CreateTopic(new TopicConfig(name, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()), "TBW102", null));
-        List<AclEntry> rights =
-                List.of(AclEntry.allow("Topic:" + name, actions), AclEntry.allow("Group:*", AclAction.SUB));
+                new CreateTopic(
+                        new TopicConfig(name, 1, 1, 6, 0, false, "SINGLE_TAG", topicAttributes), "TBW102", null));
+        List<AclEntry> rights = List.of(onTopic, AclEntry.allow("Group:*", AclAction.SUB));
         cluster.brokers()
                 .forEach(node ->
                         asRoot(node, new AddUser(new UserDetails(new UserInfo(name, SECRET, false, true), rights))));
@@ -172,6 +184,78 @@ class HttpAccessTest {
                     .storedNothing();
             reader.recall("reader", handle).refused(ACCESS_DENIED);
             assertThat(reader.receive("workers", "reader", "").messages()).isEmpty();
+        }
+    }
+
+    @Test
+    void denialNamesTheBalancerIfOnlyItsAddressLacksTheRight() throws IOException {
+        addUserAt("direct", "192.0.2.7");
+        addUserAt("balanced", "192.0.2.7", "127.0.0.1");
+
+        for (ApiClient broker : brokers) {
+            assertThat(sendThroughBalancer(broker, "direct", "192.0.2.7"))
+                    .contains("access_denied", "from 192.0.2.7", "its proxy 127.0.0.1 is not");
+            assertThat(sendThroughBalancer(broker, "balanced", "192.0.2.8"))
+                    .contains("access_denied", "from 192.0.2.8")
+                    .doesNotContain("proxy");
+            assertThat(sendThroughBalancer(broker, "balanced", "192.0.2.7")).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    private void addUserAt(String name, String... addresses) {
+        AclResource topic = AclResource.parse("Topic:" + name);
+        addUser(
+                name,
+                Map.of(),
+                new AclEntry(AclEntry.Policy.CUSTOM, topic, Set.of(AclAction.PUB), List.of(addresses), true));
+    }
+
+    private static String sendThroughBalancer(ApiClient broker, String user, String source) throws IOException {
+        String send = RawClient.post(
+                "/v1/topics/" + user + "/messages", "x", "Authorization: " + ApiClient.basic(user, SECRET));
+        return RawClient.exchange(broker.port(), "PROXY TCP4 " + source + " 127.0.0.1 4711 80\r\n" + send);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"python, python3, Order 7 is paid;Order 8 is paid", "php, php, Order 9 is shipped in attempt 2"})
+    void exampleOfTheGuideLogsInAndRetries(String language, String program, String printed, @TempDir Path directory)
+            throws Exception {
+        Prerequisites.requirePrograms("the HTTP guide's examples", program);
+        addUser(
+                language,
+                Map.of("+dedup.window", "10m"),
+                AclEntry.allow("Topic:" + language, AclAction.PUB, AclAction.SUB));
+        String page = Files.readString(Path.of("../docs/applications/http.md"));
+        String example = page.split("```" + language + "\n", -1)[1].split("```", -1)[0];
+
+        try (FlakyBalancer balancer = new FlakyBalancer(brokers.get(0).port())) {
+            Path script = Files.writeString(
+                    directory.resolve("mailer"),
+                    example.replace(":8082", ":" + balancer.port())
+                            .replace("emails", language)
+                            .replace("mailers", "workers")
+                            .replace("sleep(", "sleep(0 * "));
+
+            assertThat(run(program, script, language + ":" + SECRET).lines()).containsExactly(printed.split(";", -1));
+            assertThat(run(program, script, language + ":wrong")).contains(UNAUTHENTICATED.remedy());
+        }
+    }
+
+    /** Returns the output and the errors. The login goes through a file, because the JVM's locale may lack its characters. */
+    private static String run(String program, Path script, String login) throws Exception {
+        Path output = script.resolveSibling("output");
+        Process process = new ProcessBuilder(
+                        "sh", "-c", "MAILER_LOGIN=$(cat) exec \"$0\" \"$1\"", program, script.toString())
+                .redirectInput(
+                        Files.writeString(script.resolveSibling("login"), login).toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            return Files.readString(output);
+        } finally {
+            process.destroyForcibly();
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** A connection on which a test writes what the JDK's client would not. */
 record RawClient(Socket socket) implements AutoCloseable {
-    private static final Pattern LENGTH = Pattern.compile("content-length: (\\d+)");
+    private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     RawClient(int port) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
@@ -56,7 +56,7 @@ record RawClient(Socket socket) implements AutoCloseable {
         return head.toString();
     }
 
-    /** The next response, with its head. */
+    /** The next response or request, with its head. */
     String read() throws IOException {
         String head = readHead();
         Matcher length = LENGTH.matcher(head);
