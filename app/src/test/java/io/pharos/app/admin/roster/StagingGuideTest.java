@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.app.Cli;
 import io.pharos.app.fixture.ManualPage;
@@ -13,6 +14,7 @@ import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.base.Clock;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testcluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -105,6 +107,37 @@ class StagingGuideTest {
             production.ok("storage verify --deep --broker broker-b");
         } finally {
             producer.shutdownNow();
+        }
+    }
+
+    /** Production's own store runs under staging's name server by mistake, and returns at another address. */
+    @Test
+    void storeThatBelongsToTheClusterIsAcceptedWithoutItsLastCluster() throws Exception {
+        try (OperatedCluster production = new OperatedCluster(directory, 1)) {
+            BrokerClient original = production.startBroker("broker-a");
+            production.ok("topic create orders -q 1");
+            Messages.send(original, "orders", "before");
+            production.stopBroker("broker-a");
+            try (TestCluster staging = TestCluster.local(directory.resolve("staging"))
+                    .nameServers(1)
+                    .start()) {
+                production.launchBroker("broker-a", "namesrvAddr=" + staging.namesrvAddr());
+                await().until(() -> Files.readString(directory.resolve("broker-a/last-cluster"))
+                        .contains(staging.namesrvAddr()));
+                production.stopBroker("broker-a");
+            }
+            String home = "namesrvAddr=" + production.addresses();
+            production.launchBroker("broker-a", home);
+            await().until(() -> !Roster.read(original.client()).clones().isEmpty());
+            assertThat(production.run("doctor -o json").out()).contains("duplicate_broker", "last-cluster");
+
+            Files.delete(directory.resolve("broker-a/last-cluster"));
+            production.stopBroker("broker-a");
+            BrokerClient accepted = production.startBroker("broker-a", home);
+
+            Messages.send(accepted, "orders", "after");
+            assertThat(bodies(accepted)).containsExactly("before", "after");
+            assertThat(production.run("doctor -o json").out()).doesNotContain("duplicate_broker");
         }
     }
 
