@@ -149,6 +149,22 @@ class RealNameServerTest {
         }
     }
 
+    @Test
+    void topicIsNotAbsentUntilANameServerSaysSo() throws Exception {
+        int port = TestPorts.reserve();
+        List<String> only = List.of("127.0.0.1:" + port);
+        try (ClusterClient cluster =
+                new ClusterClient(RemotingClientConfig.DEFAULT, () -> only, null, Clock.system(), timer)) {
+            assertThat(cluster.route("orders").join()).isEmpty();
+            assertThat(cluster.hasOutage("orders")).isTrue();
+
+            server("one", port);
+
+            await().atMost(TIMEOUT)
+                    .until(() -> cluster.route("orders").join().isEmpty() && !cluster.hasOutage("orders"));
+        }
+    }
+
     private void register(NameServer server, String broker, int port) {
         Registration registration = new Registration(
                 new DataVersion(0, 1, 1), Map.of("orders", Topics.topic("orders", 6)), Map.of(), List.of());

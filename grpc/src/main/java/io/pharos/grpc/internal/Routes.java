@@ -96,10 +96,11 @@ final class Routes {
         String topic = resource.getName();
         return masters(topic).thenApply(masters -> {
             if (masters.isEmpty()) {
+                String remedy = core.cluster().hasOutage(topic)
+                        ? "its brokers or the name servers are down, so run 'pharos doctor'"
+                        : "create it with 'pharos topic create " + topic + "', or set grpcServerPort on its brokers";
                 throw new ApiException(
-                        Code.TOPIC_NOT_FOUND,
-                        "topic[" + topic + "] is on no broker that serves gRPC; create it with 'pharos topic create "
-                                + topic + "', or set grpcServerPort on its brokers");
+                        Code.TOPIC_NOT_FOUND, "topic[" + topic + "] is on no broker that serves gRPC; " + remedy);
             }
             // The address that reached this broker is known to work, also through a port mapping.
             boolean repeat = proxy

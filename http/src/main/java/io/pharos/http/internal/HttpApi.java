@@ -159,7 +159,8 @@ final class HttpApi {
     private Throwable explain(Throwable failure, String topic) {
         return Failures.isRefusal(failure, ResponseCode.TOPIC_NOT_EXIST)
                         && core.cluster().hasOutage(topic)
-                ? ProblemCode.UNAVAILABLE.because("the broker groups of topic[" + topic + "] are down")
+                ? ProblemCode.UNAVAILABLE.because(
+                        "the name servers or the broker groups of topic[" + topic + "] are down")
                 : failure;
     }
 

@@ -50,8 +50,8 @@ public final class ClusterClient implements AutoCloseable {
             .maximumSize(MAX_CACHED_ROUTES)
             .build();
 
-    /** The topics of which a broker group was down at a recent lookup. */
-    private final Cache<String, Boolean> outages;
+    /** By topic, what was down at a recent lookup. */
+    private final Cache<String, Outage> outages;
 
     /** When a name server last failed to respond. */
     private final Map<String, Long> failedNanos = new ConcurrentHashMap<>();
@@ -60,6 +60,11 @@ public final class ClusterClient implements AutoCloseable {
     private boolean closed;
 
     private record Known(TopicRoute route, long checkedNanos) {}
+
+    private enum Outage {
+        BROKER_GROUP,
+        NAME_SERVERS
+    }
 
     /**
      * Creates the client.
@@ -119,7 +124,7 @@ public final class ClusterClient implements AutoCloseable {
                         : queryRoute(topic, responsiveFirst(), 0, false, usable));
     }
 
-    /** Whether a broker group of a topic was down at a recent lookup. The topic then exists, even if it has no route. */
+    /** Whether a broker group of a topic, or every name server, was down at a recent lookup. A topic without a route may then exist. */
     public boolean hasOutage(String topic) {
         return outages.getIfPresent(topic) != null;
     }
@@ -144,6 +149,9 @@ public final class ClusterClient implements AutoCloseable {
         if (next == servers.size()) {
             if (unknown) {
                 routes.invalidate(topic);
+                outages.asMap().remove(topic, Outage.NAME_SERVERS);
+            } else if (!servers.isEmpty() && routes.getIfPresent(topic) == null) {
+                outages.asMap().merge(topic, Outage.NAME_SERVERS, (known, added) -> known);
             }
             return CompletableFuture.completedFuture(
                     Optional.ofNullable(routes.getIfPresent(topic)).map(Known::route));
@@ -156,7 +164,7 @@ public final class ClusterClient implements AutoCloseable {
                     if (response == null) {
                         failedNanos.put(servers.get(next), clock.monotonicNanos());
                     } else if (response.ext().get(AbsentGroup.OUTAGE_FIELD) != null) {
-                        outages.put(topic, true);
+                        outages.put(topic, Outage.BROKER_GROUP);
                     }
                     if (response == null || response.code() != ResponseCode.SUCCESS) {
                         boolean absent = response != null && response.code() == ResponseCode.TOPIC_NOT_EXIST;
@@ -164,8 +172,9 @@ public final class ClusterClient implements AutoCloseable {
                     }
                     TopicRoute route = RouteCodec.decode(response.body());
                     if (route.reservedQueues().values().stream().anyMatch(count -> count > 0)) {
-                        outages.put(topic, true);
+                        outages.put(topic, Outage.BROKER_GROUP);
                     }
+                    outages.asMap().remove(topic, Outage.NAME_SERVERS);
                     if (!usable.test(route)) {
                         return queryRoute(topic, servers, next + 1, false, usable);
                     }

@@ -221,7 +221,8 @@ public final class SendTargets {
         String topic = "topic[" + candidates.topic + "]";
         if (placement.followsJavaClient() && core.cluster().hasOutage(candidates.topic)) {
             return new RequestFailed(
-                    ResponseCode.SERVICE_NOT_AVAILABLE, topic + " has no writable queue, and a broker group is down");
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    topic + " has no writable queue, and a broker group or every name server is down");
         }
         return candidates.route.isEmpty()
                 ? new RequestFailed(ResponseCode.TOPIC_NOT_EXIST, topic + " has no route; create it first")
