@@ -101,7 +101,8 @@ final class KeyIndex {
 
     /** Whether a message waits for an earlier one of its key in another queue. {@code held} is null if no key does now. */
     boolean isHeld(MessageRecord record, @Nullable HeldKeys held) {
-        String key = held == null && holding.isEmpty() ? null : rule.textOf(record);
+        // A higher limit asks for no order, and would admit held messages past the limits of their own keys.
+        String key = rule.limit() != 1 || (held == null && holding.isEmpty()) ? null : rule.textOf(record);
         if (key == null) {
             return false;
         }

@@ -10,6 +10,7 @@ import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.pop.GetBlockedKeys;
+import io.pharos.protocol.message.MessageRecord;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +92,18 @@ class KeyedPopTest {
         world.service.publishOffsets();
         assertThat(world.offsets.find(GROUP, TOPIC, 0)).hasValue(0);
         assertThat(world.service.acknowledgedAfter(GROUP, TOPIC, 0, 0)).isEqualTo(2);
+    }
+
+    @Test
+    void onlyOrderPerKeyHoldsTheKeysOfAMove() throws IOException {
+        start(1);
+        send(0, "moved");
+        MessageRecord record = pop(1).deliveries().get(0).record();
+        IntPredicate holds =
+                limit -> new KeyIndex(new KeyRule(limit, PopMode.ORDERING_KEY, false), List.of(), List.of(), 0)
+                        .isHeld(record, (key, queueId, offset) -> true);
+
+        assertThat(holds).accepts(1).rejects(2);
     }
 
     @Test
