@@ -206,7 +206,16 @@ final class FoundPrograms {
                     new ExtendTopic(TOPIC, true),
                     new SendSingly(new QueueRef(TOPIC, "b", 1), 1),
                     new SendSingly(new QueueRef(TOPIC, "b", 0), 1),
-                    new Pop(GROUP, new QueueRef(TOPIC, "b", 0), true, 32, false)));
+                    new Pop(GROUP, new QueueRef(TOPIC, "b", 0), true, 32, false)),
+            twoGroups(
+                    "a group with order per key that pulls gets all messages of a topic whose slots have moved",
+                    new KeySteps.SetKeyLimit(GROUP, 1, 0),
+                    SEND,
+                    POP_ONE,
+                    new StartBroker("b"),
+                    new ExtendTopic(TOPIC, true),
+                    new SendSingly(new QueueRef(TOPIC, "b", 1), 1),
+                    new Pull(GROUP, 1, new QueueRef(TOPIC, "b", 1), 32, true)));
 
     private FoundPrograms() {}
 

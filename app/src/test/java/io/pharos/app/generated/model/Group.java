@@ -93,7 +93,7 @@ public final class Group {
         mayHaveForgottenRuns();
     }
 
-    /** A master keeps runs only in memory, and only for one rule. */
+    /** A master keeps runs only in memory, and only for one rule and the offsets at which they began. */
     public void mayHaveForgottenRuns() {
         leases().forEach(Lease::mayBeForgotten);
     }
@@ -238,6 +238,7 @@ public final class Group {
 
     public void reset(Queue queue, long offset, long now) {
         positionOrFirst(queue, now).reset(offset);
+        mayHaveForgottenRuns();
         members.values().forEach(member -> member.reset(queue.ref(), offset));
     }
 
@@ -273,6 +274,11 @@ public final class Group {
 
     public boolean waitsForMoves(Topic topic) {
         return keyLimit == 1 && topic.hasSlots();
+    }
+
+    /** Whether a pull at an offset may be empty, because earlier messages of moved keys are unfinished. */
+    public boolean mayWaitAt(Topic topic, Queue queue, long from, long now) {
+        return waitsForMoves(topic) && (from > offset(queue) || !hasOldest(topic, List.of(queue), now));
     }
 
     /** Whatever has moved, a group that holds nothing gets its oldest unfinished message of a topic. */
@@ -343,6 +349,7 @@ public final class Group {
 
     /** An operator makes the first unfinished message a dead letter. Other receipts stay valid, unless the group pulls. */
     public Message skip(Queue queue, long now) {
+        mayHaveForgottenRuns();
         long offset = offset(queue);
         Lease lease = position(queue).oldestLease();
         if (lease != null && members.isEmpty()) {

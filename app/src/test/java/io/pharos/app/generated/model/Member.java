@@ -72,7 +72,7 @@ public final class Member {
     }
 
     /** Checks a pull that the broker has served at an offset. */
-    public void pulled(Queue queue, long from, List<Delivery> deliveries, int max) {
+    public void pulled(Queue queue, long from, List<Delivery> deliveries, int max, boolean mayWait) {
         if (isDoubted(queue.ref())) {
             checkNoSkip(Rule.PULL, queue, from);
             if (group.application().polling()) {
@@ -85,7 +85,8 @@ public final class Member {
                     queue.retained(nextOwed(queue, cursors.get(queue.ref()).next())));
         }
         Rule.PULL.check(deliveries.size() <= max, () -> "more than " + max + " messages: " + deliveries);
-        Rule.PULL.check(!deliveries.isEmpty() || from == queue.end(), () -> "nothing before the queue's end");
+        Rule.PULL.check(
+                !deliveries.isEmpty() || from == queue.end() || mayWait, () -> "nothing before the queue's end");
         long next = from;
         for (Delivery delivery : deliveries) {
             Rule.PULL.expect(

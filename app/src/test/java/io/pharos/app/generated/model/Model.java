@@ -149,6 +149,7 @@ public final class Model {
     public void resize(Topic topic, int queues) {
         if (queues != topic.settings().queues()) {
             keysMoved(topic);
+            groups().forEach(Group::mayHaveForgottenRuns);
         }
         topic.change(topic.settings().withQueues(queues), now());
     }

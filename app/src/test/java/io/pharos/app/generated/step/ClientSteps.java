@@ -62,6 +62,7 @@ public final class ClientSteps {
             return world.hasGroup(group)
                     && world.hasTopic(topic)
                     && world.areAllUp()
+                    && !world.model.group(group).waitsForMoves(world.model.topic(topic))
                     && world.model.topic(topic).queues().stream()
                             .map(world.model.group(group)::position)
                             .noneMatch(position -> position != null && position.isResetPending());
@@ -95,8 +96,8 @@ public final class ClientSteps {
             List<Delivery> deliveries = pollToEnd(world, consumer);
             world.note(deliveries.size() + " messages");
             deliveries.forEach(delivery ->
-                    member.pulled(world.model.queue(delivery.queue()), delivery.offset(), List.of(delivery), 1));
-            queues(world).forEach(queue -> member.pulled(queue, queue.end(), List.of(), 1));
+                    member.pulled(world.model.queue(delivery.queue()), delivery.offset(), List.of(delivery), 1, false));
+            queues(world).forEach(queue -> member.pulled(queue, queue.end(), List.of(), 1, false));
             reader.leave(1);
             return consumer;
         }

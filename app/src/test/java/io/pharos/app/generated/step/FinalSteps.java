@@ -103,21 +103,25 @@ public final class FinalSteps {
         public void run(World world) {
             Group reader = world.model.group(group);
             Topic read = world.model.topic(topic);
+            long lag;
+            do {
+                lag = lagOf(reader, read);
+                readEachQueue(world, reader, read);
+            } while (reader.waitsForMoves(read) && lagOf(reader, read) < lag);
+            read.queues().forEach(queue -> Rule.LAG.expect("the final lag in " + queue.ref(), reader.lag(queue), 0L));
+        }
+
+        private void readEachQueue(World world, Group reader, Topic read) {
             if (reader.pops()) {
-                long lag;
-                do {
-                    lag = lagOf(reader, read);
-                    read.brokers()
-                            .forEach(broker ->
-                                    new PopSteps.Popping(world, group, new QueueRef(topic, broker, 0), true).drain());
-                } while (reader.waitsForMoves(read) && lagOf(reader, read) < lag);
+                read.brokers()
+                        .forEach(broker ->
+                                new PopSteps.Popping(world, group, new QueueRef(topic, broker, 0), true).drain());
             } else {
                 read.queues().stream().filter(read::isReadable).forEach(queue -> pullAll(world, reader, queue));
                 if (!reader.application().polling()) {
                     new PullRetries(group).run(world);
                 }
             }
-            read.queues().forEach(queue -> Rule.LAG.expect("the final lag in " + queue.ref(), reader.lag(queue), 0L));
         }
     }
 }

@@ -76,6 +76,7 @@ public final class GroupSteps {
         public void run(World world) {
             world.stopMembers(world.model.group(group));
             world.stopPopConsumers();
+            world.endPops(world.model.group(group));
             World.succeed(NameCleanup.ofGroup(world.admin(), null, group)
                     .after(new GroupAdmin(world.admin()).delete(null, group)));
             world.model.deleteGroup(group);

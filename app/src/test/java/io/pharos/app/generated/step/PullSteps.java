@@ -61,19 +61,28 @@ public final class PullSteps {
     /** Returns the number of messages. */
     static int pull(World world, Group group, int number, Queue queue, int max) {
         Member member = owner(world, group, number, queue);
-        RawPullConsumer.Pulled pulled = pullPastBarrier(world, member, queue, max);
+        RawPullConsumer.Pulled pulled = pullPastBarrier(world, group, member, queue, max);
         world.note(pulled.deliveries());
-        member.pulled(queue, pulled.from(), pulled.deliveries(), max);
+        member.pulled(queue, pulled.from(), pulled.deliveries(), max, mayWait(world, group, queue, pulled));
         return pulled.deliveries().size();
     }
 
+    private static boolean mayWait(World world, Group group, Queue queue, RawPullConsumer.Pulled pulled) {
+        return group.mayWaitAt(world.model.topic(queue.ref().topic()), queue, pulled.from(), world.model.now())
+                || (group.waitsForMoves(world.model.topic(queue.ref().topic())) && !world.areAllUp());
+    }
+
     /** A broker that has just restarted does not know which groups are orderly, so any may wait briefly for moved keys. */
-    private static RawPullConsumer.Pulled pullPastBarrier(World world, Member member, Queue queue, int max) {
-        boolean mayWait = world.model.topic(queue.ref().topic()).hasSlots();
+    private static RawPullConsumer.Pulled pullPastBarrier(
+            World world, Group group, Member member, Queue queue, int max) {
+        boolean hasSlots = world.model.topic(queue.ref().topic()).hasSlots();
         return Patience.retry(failure -> failure instanceof Disagreement ? Patience.LONG : Duration.ZERO, () -> {
             RawPullConsumer.Pulled pulled = world.client(member).pull(queue.ref(), max);
             Rule.PULL.check(
-                    !mayWait || !pulled.deliveries().isEmpty() || pulled.from() >= queue.end(),
+                    !hasSlots
+                            || !pulled.deliveries().isEmpty()
+                            || pulled.from() >= queue.end()
+                            || mayWait(world, group, queue, pulled),
                     () -> "it still waits for moved keys");
             return pulled;
         });
