@@ -251,6 +251,16 @@ public final class KeyMoves {
                 .map(TopicSlots::name);
     }
 
+    /** A topic whose keys have moved less than a route grace period ago. Empty if no master says so. */
+    public Optional<String> topicAwaitingRoutes() {
+        try {
+            return SlotSurvey.read(client, null).topics(null, status -> status.phase() == GetSlots.Phase.OPEN).stream()
+                    .findFirst();
+        } catch (AdminException noBroker) {
+            return Optional.empty();
+        }
+    }
+
     private List<TopicSlots> withSlots(@Nullable String only) {
         return topics(only, slots -> slots.version() > 0);
     }

@@ -10,6 +10,7 @@ import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.mirror.MirrorSummary;
+import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +88,13 @@ record StopRules(AdminClient client, ClusterView cluster) {
             if (!missing.isEmpty()) {
                 return Refusal.forNow("name server " + other + " does not list the brokers " + missing + " yet");
             }
+        }
+        // Apache RocketMQ's client may skip a refresh of its route while a name server is down, and miss a step of the
+        // move.
+        Optional<String> moving =
+                cluster.brokersAt(address).isEmpty() ? Optional.empty() : new KeyMoves(client).topicAwaitingRoutes();
+        if (moving.isPresent()) {
+            return Refusal.forNow("producers may still have the old route of topic " + moving.get());
         }
         Optional<String> controller =
                 cluster.views().containsKey(address) ? ClusterView.controllerOf(client, address) : Optional.empty();

@@ -380,6 +380,21 @@ class KeyMovesTest {
         assertThat(offeredQueues()).isEqualTo(Map.of("broker-b", 2));
     }
 
+    @Test
+    void nameServerMayStopOnlyWhenProducersHaveTheRouteOfAMove() throws Exception {
+        graceSeconds = 3_600;
+        start("-q 2");
+        Messages.send(brokers.get("broker-a"), "orders", "first");
+        brokers.values().forEach(broker -> broker.commit("billing", "orders", 0, 0));
+        String question = "ok-to-stop " + cluster.nameServer(1).address();
+        cluster.ok(question);
+
+        cluster.ok("fence set broker-a -y");
+
+        await().untilAsserted(() -> assertThat(cluster.run(question).all())
+                .contains("producers may still have the old route of topic orders"));
+    }
+
     private TopicRoute route() {
         return brokers.get("broker-b")
                 .client()
