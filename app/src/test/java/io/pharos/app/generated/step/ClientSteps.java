@@ -85,6 +85,7 @@ public final class ClientSteps {
             boolean fromLatest = reader.application().fromLatest();
             world.stopMembers(reader);
             world.endPops(reader);
+            world.endInheritedPops(reader);
             Member member = reader.join(1);
             reader.subscribed(world.model.topic(topic), List.of(), true, world.model.now());
             JavaClient.Polling consumer = client.startPolling(group, topic, fromLatest);

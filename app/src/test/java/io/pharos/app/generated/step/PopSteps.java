@@ -140,15 +140,24 @@ public final class PopSteps {
         private List<Delivery> popOnce(int max, int invisibleMinutes) {
             List<Delivery> first = request(max, invisibleMinutes);
             world.cluster.settle();
-            return first.isEmpty() && !dueRetries().isEmpty() ? client.pop(queueId, max, invisibleMinutes) : first;
+            if (!first.isEmpty() || dueRetries().isEmpty()) {
+                return first;
+            }
+            return mayWaitForKey() ? client.pop(queueId, max, invisibleMinutes) : popAfterMove(max, invisibleMinutes);
         }
 
-        /** A queue learns in the background that the earlier messages of its moved keys are finished. */
+        private boolean mayWaitForKey() {
+            return takesTurns && group.hasUnacknowledged();
+        }
+
+        /** Retries move in the background, and so does the news that the earlier messages of moved keys are finished. */
         private List<Delivery> popAfterMove(int max, int invisibleMinutes) {
             List<Delivery> deliveries = new ArrayList<>();
             world.eventually(() -> {
                 deliveries.addAll(client.pop(queueId, max, invisibleMinutes));
-                Rule.POP.check(!deliveries.isEmpty(), () -> "the group still waits for " + visible());
+                Rule.POP.check(
+                        !deliveries.isEmpty(),
+                        () -> "the group still waits for " + visible() + " and the retries " + dueRetries());
             });
             world.cluster.settle();
             return deliveries;
@@ -201,8 +210,7 @@ public final class PopSteps {
             Rule.POP.check(deliveries.size() <= max, () -> "more than " + max + " messages");
             if (deliveries.isEmpty()) {
                 Rule.POP.check(visible().isEmpty(), () -> "nothing arrived, but the group is owed " + visible());
-                boolean mayWaitForKey = takesTurns && group.hasUnacknowledged();
-                Rule.RETRY.check(mayWaitForKey || dueRetries().isEmpty(), () -> dueRetries() + " did not arrive");
+                Rule.RETRY.check(mayWaitForKey() || dueRetries().isEmpty(), () -> dueRetries() + " did not arrive");
             }
             Response response = new Response(maxRun(max));
             for (Delivery delivery : deliveries) {

@@ -49,6 +49,7 @@ public final class PullSteps {
     /** Gives a queue to a consumer. Another one that has yet to hear of lost messages has not heard of this either. */
     static Member owner(World world, Group group, int number, Queue queue) {
         Member member = member(world, group, number);
+        world.endInheritedPops(group);
         group.members().values().stream()
                 .filter(other -> !other.equals(member) && !other.isDoubted(queue.ref()))
                 .forEach(other -> other.release(queue.ref()));

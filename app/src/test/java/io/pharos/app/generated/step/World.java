@@ -54,6 +54,7 @@ public final class World implements AutoCloseable {
     private final Map<String, Wire> wires = new HashMap<>();
     private final Map<Member, RawPullConsumer> consumers = new HashMap<>();
     private final List<String> notes = new ArrayList<>();
+    private long masterChangedAt;
 
     /** {@code patience} gives the time for which a view may disagree with a rule. */
     public World(Model model, Cluster cluster, Function<Rule, Duration> patience) {
@@ -190,6 +191,13 @@ public final class World implements AutoCloseable {
         }
     }
 
+    /** A new master takes the holders of invisible messages for working, for a minute. */
+    void endInheritedPops(Group group) {
+        if (group.hasUnacknowledged() && model.now() < masterChangedAt + Model.minutes(1)) {
+            run(new MachineSteps.Advance(1));
+        }
+    }
+
     /** Starts a pull consumer. */
     Member start(Group group, int number) {
         endPops(group);
@@ -239,6 +247,7 @@ public final class World implements AutoCloseable {
 
     /** After a master has changed, the clients connect to it and send their heartbeats. */
     void reconnect() {
+        masterChangedAt = model.now();
         wires.values().forEach(Wire::disconnect);
         clients.close();
         if (model.liteGroup() != null) {
