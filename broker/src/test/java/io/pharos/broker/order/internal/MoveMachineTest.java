@@ -95,6 +95,13 @@ class MoveMachineTest {
     }
 
     @Test
+    void limitOfAShortFenceHasEndedBeforeTheSecondStep() {
+        machine.ask(Limits.of(Set.of("b"), 0), 0);
+
+        assertThat(machine.limits(Duration.ofSeconds(35).toNanos())).isEqualTo(Limits.NONE);
+    }
+
+    @Test
     void limitActsAtOnceAndEndsWithItsCommandOrItsQueues() {
         machine.ask(Limits.of(Set.of("b"), 0), 0);
         assertThat(plan(1, 0)).contains("a:1");
