@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
@@ -100,7 +101,7 @@ public final class MoveBenchmark extends Benchmark {
         KeyLoad.Period before = load.observe(() -> Machine.pause(time));
         BrokerClient last = masters.get(masters.size() - 1);
         boolean leaves = status(last).slots().owners().size() == GROUPS.size();
-        int slots = (GROUPS.size() - (leaves ? 1 : 0)) * BrokerGroup.QUEUES;
+        int owners = GROUPS.size() - (leaves ? 1 : 0);
         AtomicLong nanos = new AtomicLong();
         KeyLoad.Period during = load.observe(() -> {
             long start = System.nanoTime();
@@ -110,7 +111,9 @@ public final class MoveBenchmark extends Benchmark {
                     : stops.liftFence(GROUPS.get(0), null);
             BooleanSupplier hasEnded = () -> {
                 GetSlots.Status status = status(last);
-                return status.slots().places().size() == slots && status.phase() == GetSlots.Phase.SETTLED;
+                // A step on the way may have as many slots, on fewer queues.
+                return Set.copyOf(status.slots().places()).size() == owners * BrokerGroup.QUEUES
+                        && status.phase() == GetSlots.Phase.SETTLED;
             };
             if (!last.client().poller().until(Duration.ofMinutes(3), hasEnded)) {
                 throw new IOException("the keys have not moved");
