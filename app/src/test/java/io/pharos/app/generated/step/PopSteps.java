@@ -79,7 +79,7 @@ public final class PopSteps {
             do {
                 last = popOnce(max, invisibleMinutes);
                 followStart();
-                if (last.isEmpty() && group.waitsForMoves(topic()) && !visible().isEmpty()) {
+                if (last.isEmpty() && topic().hasSlots() && !visible().isEmpty()) {
                     last = popAfterMove(max, invisibleMinutes);
                 }
                 check(last, max, invisibleMinutes);
