@@ -79,7 +79,9 @@ public final class PopSteps {
             do {
                 last = popOnce(max, invisibleMinutes);
                 followStart();
-                if (last.isEmpty() && topic().hasSlots() && !visible().isEmpty()) {
+                if (last.isEmpty()
+                        && (topic().hasSlots() || world.mayBeAwaited(group))
+                        && !visible().isEmpty()) {
                     last = popAfterMove(max, invisibleMinutes);
                 }
                 check(last, max, invisibleMinutes);

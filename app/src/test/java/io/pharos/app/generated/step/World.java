@@ -23,6 +23,7 @@ import io.pharos.base.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +55,7 @@ public final class World implements AutoCloseable {
     private final Map<String, Wire> wires = new HashMap<>();
     private final Map<Member, RawPullConsumer> consumers = new HashMap<>();
     private final List<String> notes = new ArrayList<>();
+    private final Set<String> leftUnseen = new HashSet<>();
     private long masterChangedAt;
 
     /** {@code patience} gives the time for which a view may disagree with a rule. */
@@ -225,7 +227,15 @@ public final class World implements AutoCloseable {
     void stop(Group group, int number) {
         consumers.remove(group.members().get(number)).stop(cluster.running());
         group.leave(number);
+        if (!areAllUp()) {
+            leftUnseen.add(group.name());
+        }
         cluster.awaitLastCommits();
+    }
+
+    /** Whether a broker that was down when a member left may keep that one's queues for it, for some seconds. */
+    boolean mayBeAwaited(Group group) {
+        return leftUnseen.contains(group.name());
     }
 
     /** A resend is refused while only consumers run that would not receive it. */
