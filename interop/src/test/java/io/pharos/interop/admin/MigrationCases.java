@@ -153,7 +153,8 @@ abstract class MigrationCases {
         BrokerClient apache = group.at(group.apache);
         apache.commit("offline", "orders", 1, 17);
         deleteTopics(apache);
-        long ofRefilled = apache.offsets().get("offline", "refilled", 0);
+        // Release 4.9 keeps the offset of a deleted topic, and redirects a pull from there to the queue's end.
+        long ofRefilled = Math.min(1, apache.offsets().get("offline", "refilled", 0));
         popOnce(group.apache, "on Apache RocketMQ");
         deferred = group.lab.deferredClient(clients, group.nameServer.address(), "transactions");
         deferred.order("half", "deferred", "open", "UNKNOW", "COMMIT_MESSAGE");
