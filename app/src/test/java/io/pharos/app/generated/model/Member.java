@@ -71,6 +71,11 @@ public final class Member {
         movedBack.forEach(queue -> cursors.computeIfPresent(queue, (same, cursor) -> new Cursor(cursor.next(), true)));
     }
 
+    /** After a break, a broker cannot tell which store the offsets of a new connection are from. */
+    public void reconnectedAfterBreak() {
+        cursors.replaceAll((queue, cursor) -> new Cursor(cursor.next(), true));
+    }
+
     /** Checks a pull that the broker has served at an offset. */
     public void pulled(Queue queue, long from, List<Delivery> deliveries, int max, boolean mayWait) {
         if (isDoubted(queue.ref())) {

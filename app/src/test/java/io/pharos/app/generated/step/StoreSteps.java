@@ -99,6 +99,7 @@ public final class StoreSteps {
             consumer.commit(queue);
             PullSteps.pull(world, reader, 1, world.model.queue(queue), 32);
             world.stopMembers(reader);
+            world.hasChangedStore = true;
         }
 
         private void readNewMessages(World world, RawPullConsumer consumer) {

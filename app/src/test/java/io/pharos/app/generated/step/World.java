@@ -58,6 +58,9 @@ public final class World implements AutoCloseable {
     private final Set<String> leftUnseen = new HashSet<>();
     private long masterChangedAt;
 
+    /** Whether a broker has had another store, and is back on its own. */
+    boolean hasChangedStore;
+
     /** {@code patience} gives the time for which a view may disagree with a rule. */
     public World(Model model, Cluster cluster, Function<Rule, Duration> patience) {
         this.model = model;
@@ -269,6 +272,9 @@ public final class World implements AutoCloseable {
             group.mayHaveForgottenRuns();
             for (Member member : group.members().values()) {
                 member.reconnected();
+                if (hasChangedStore) {
+                    member.reconnectedAfterBreak();
+                }
                 heartbeat(group, member);
             }
         }
