@@ -153,8 +153,8 @@ class GrpcBalancerTest {
                     .flatMap(application -> application.sent.get(topic).stream())
                     .toList();
             applications.forEach(application -> Inspector.nowOrEventually(application.name + " on " + topic)
-                    .untilAsserted(() -> assertThat(sent)
-                            .isSubsetOf(application.arrivals(topic).keySet())));
+                    .untilAsserted(() -> assertThat(application.missing(topic, sent))
+                            .isEmpty()));
         }
     }
 
@@ -220,6 +220,12 @@ class GrpcBalancerTest {
 
         Map<String, Long> arrivals(String topic) {
             return client.firstArrivals(name + "-" + topic);
+        }
+
+        /** AssertJ compares collections in quadratic time, which takes minutes for so many messages. */
+        List<String> missing(String topic, List<String> bodies) {
+            Map<String, Long> arrived = arrivals(topic);
+            return bodies.stream().filter(body -> !arrived.containsKey(body)).toList();
         }
 
         void check(long killedMillis, long recoveredMillis) {
