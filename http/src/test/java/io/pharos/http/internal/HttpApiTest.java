@@ -721,4 +721,21 @@ class HttpApiTest {
         await().untilAsserted(() -> slave.ack("outage", "outage", receipts).ok());
         await().untilAsserted(() -> a.ack("outage", "outage", receipts).ok());
     }
+
+    @Test
+    void topicIsNotReportedMissingWhileNoNameServerResponds() {
+        topic("known");
+        await().untilAsserted(() -> b.send("known", "before").ok());
+
+        cluster.stop(cluster.nameServers());
+        try {
+            b.send("known", "during").ok();
+            b.send("unlisted", "x").refused(UNAVAILABLE, "name server").storedNothing();
+            b.receive("unlisted", "unlisted", ALL).refused(UNAVAILABLE, "name server");
+        } finally {
+            cluster.startNameServers();
+            cluster.brokers().forEach(BrokerNode::awaitRegistered);
+        }
+        await().untilAsserted(() -> b.send("unlisted", "x").refused(TOPIC_NOT_FOUND));
+    }
 }
