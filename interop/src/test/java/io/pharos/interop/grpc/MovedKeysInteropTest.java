@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Range;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.InProcessCommand;
@@ -53,6 +54,9 @@ import org.junit.jupiter.api.Test;
 class MovedKeysInteropTest {
     private static final int KEYS = 16;
 
+    /** The name of the producer that takes turns between gRPC and Pharos's client. */
+    private static final String SHARED = "shared";
+
     private final Lab lab = new Lab(getClass());
     private final Map<String, List<Integer>> received = new ConcurrentHashMap<>();
     private final Map<String, BiConsumer<Integer, List<String>>> producers = new TreeMap<>();
@@ -62,6 +66,9 @@ class MovedKeysInteropTest {
     private CompletableFuture<Void> sending;
     private final List<NameServer> nameServers = new ArrayList<>();
     private int groups;
+
+    /** The rounds in which a broker group may have been missing from the route. */
+    private Range<Integer> outage = Range.closedOpen(0, 0);
 
     /** Of the brokers that start, and of the commands. */
     private String build = Lab.ownClasspath();
@@ -130,7 +137,7 @@ class MovedKeysInteropTest {
                 groups++;
             }
             Producer own = client.producer().sendTimeout(Duration.ofMinutes(1)).start();
-            producers.put("shared", (number, bodies) -> {
+            producers.put(SHARED, (number, bodies) -> {
                 if (number % 2 == 0) {
                     send(grpc, bodies);
                 } else {
@@ -156,12 +163,18 @@ class MovedKeysInteropTest {
             }
             assertThat(nameServers.get(0).route("orders").body()).doesNotContain("orderTopicConf");
             if (run == Run.WITH_A_KILL) {
-                // The move lasts until the old routes have expired. Only the sends of this master may fail.
+                // The last step of the move lasts until the old routes have expired. Only the sends of this master may
+                // fail.
+                int firstRound = rounds.get() + 1;
+                // Between two rounds, so that the producers that follow the route send before the others wait.
+                await().pollInterval(Duration.ofMillis(10)).until(() -> rounds.get() >= firstRound);
                 mayFail = true;
                 brokers.get(0).child().kill();
                 brokers.get(0).restart();
+                brokers.get(0).awaitRegistered(nameServers.toArray(NameServer[]::new));
                 awaitNumber(rounds.get() + 2);
                 mayFail = false;
+                outage = Range.closed(firstRound, rounds.get());
             }
             run("drain a -y --deadline 3m");
             run("topic update orders -q 8");
@@ -170,7 +183,7 @@ class MovedKeysInteropTest {
                 restartEverything(brokers);
             }
 
-            assertThat(countOutOfOrder()).isZero();
+            assertThat(outOfOrder()).isEmpty();
             assertEvenShares(own);
         }
     }
@@ -248,7 +261,7 @@ class MovedKeysInteropTest {
 
         run("topic create orders -b c");
 
-        assertThat(countOutOfOrder()).isPositive();
+        assertThat(outOfOrder()).isNotEmpty();
     }
 
     private List<Broker> startBrokers(List<String> names, Function<String, BrokerSpec> specs) {
@@ -322,18 +335,25 @@ class MovedKeysInteropTest {
     }
 
     /** Ends the load once the producers have their new routes, and waits for every message. */
-    private long countOutOfOrder() {
+    private List<String> outOfOrder() {
         awaitNumber(rounds.get() + 6);
         isStopping = true;
         sending.join();
         awaitNumber(rounds.get() - 1);
-        long late = received.values().stream()
-                .map(numbers -> numbers.stream().distinct().toList())
-                .mapToLong(numbers -> IntStream.range(1, numbers.size())
-                        .filter(index -> numbers.get(index) < numbers.get(index - 1))
-                        .count())
-                .sum();
-        System.out.printf("moved keys deliveries=[%d] outOfOrder=[%d]%n", received.size() * rounds.get(), late);
+        List<String> late = received.keySet().stream().flatMap(this::outOfOrder).toList();
+        System.out.printf("moved keys deliveries=[%d] outOfOrder=[%d]%n", received.size() * rounds.get(), late.size());
         return late;
+    }
+
+    /** Producers that follow the route leave a group that is down, so what they send meanwhile has no order. */
+    private Stream<String> outOfOrder(String groupAndKey) {
+        boolean followsRoute = !groupAndKey.contains(" " + SHARED + "-");
+        List<Integer> numbers = received.get(groupAndKey).stream()
+                .distinct()
+                .filter(number -> !followsRoute || !outage.contains(number))
+                .toList();
+        return IntStream.range(1, numbers.size())
+                .filter(index -> numbers.get(index) < numbers.get(index - 1))
+                .mapToObj(index -> groupAndKey + ": " + numbers.get(index) + " after " + numbers.get(index - 1));
     }
 }
