@@ -38,6 +38,12 @@ public final class Tmpfs implements AutoCloseable {
         }
     }
 
+    /** Leaves out the files and directories whose names match a glob. Fails if a file disappears meanwhile. */
+    public long usedBytesWithout(String glob) {
+        String line = ChildJvm.run("du", "--summarize", "--block-size=1", "--exclude=" + glob, directory.toString());
+        return Long.parseLong(line.split("\t", -1)[0]);
+    }
+
     public void resize(long bytes) {
         ChildJvm.run("mount", "-o", "remount,size=" + bytes, directory.toString());
     }

@@ -7,9 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A slave is down until the other replicas have deleted the log after its end. Small disks make them delete it. */
 record BehindRetention() implements Fault {
+    private static final Logger LOG = LoggerFactory.getLogger(BehindRetention.class);
     private static final String FORCE_RATIO = "diskSpaceCleanForciblyRatio";
 
     @Override
@@ -36,7 +39,7 @@ record BehindRetention() implements Fault {
         traffic.beforeRetention(master);
 
         long end = cluster.logEnd(master);
-        traffic.sendBallast(120);
+        traffic.sendBallast(ballastToFill(cluster.without(slave)));
         setForceRatio(cluster, 30);
         for (Machine machine : cluster.without(slave)) {
             Tmpfs disk = machine.disk().orElseThrow();
@@ -51,6 +54,21 @@ record BehindRetention() implements Fault {
         cluster.expireBefore(cluster.logEnd(master));
         traffic.resume();
         slave.broker().restart();
+    }
+
+    /** A broker deletes unexpired segments only while its log is what fills the disk, and its other files grow during a run. */
+    private static int ballastToFill(List<Machine> machines) {
+        long otherBytes = Inspector.nowOrEventually("the disk usage")
+                .ignoreException(IllegalStateException.class)
+                .until(
+                        () -> machines.stream()
+                                .mapToLong(
+                                        machine -> machine.disk().orElseThrow().usedBytesWithout("commitlog*"))
+                                .max()
+                                .orElseThrow(),
+                        bytes -> bytes > 0);
+        LOG.info("disk usage beside the log bytes=[{}]", otherBytes);
+        return Math.max(120, Math.toIntExact(2 * otherBytes / Traffic.BALLAST_BYTES));
     }
 
     private static void setForceRatio(Cluster cluster, int percent) {

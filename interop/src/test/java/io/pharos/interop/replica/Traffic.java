@@ -35,8 +35,8 @@ final class Traffic implements AutoCloseable {
             ExactlyOnceLoad::new,
             BatchLoad::new);
 
+    static final int BALLAST_BYTES = 100_000;
     private static final String BALLAST = "ballast";
-    private static final int BALLAST_BYTES = 100_000;
 
     private final Cluster cluster;
     private final Clients clients;
