@@ -163,8 +163,8 @@ class MovedKeysInteropTest {
             }
             assertThat(nameServers.get(0).route("orders").body()).doesNotContain("orderTopicConf");
             if (run == Run.WITH_A_KILL) {
-                // The last step of the move lasts until the old routes have expired. Only the sends of this master may
-                // fail.
+                // The last step of the move lasts until the old routes have expired.
+                // Only the sends of this master may fail.
                 int firstRound = rounds.get() + 1;
                 // Between two rounds, so that the producers that follow the route send before the others wait.
                 await().pollInterval(Duration.ofMillis(10)).until(() -> rounds.get() >= firstRound);
