@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The requests of Apache RocketMQ's push consumer in pop mode, which gets a new connection before its first pop. */
@@ -44,8 +46,7 @@ class BroadcastReconnectTest {
     void clientKeepsItsSubscriptionUnlessItHasUnregistered(First fate, @TempDir Path directory) throws Exception {
         try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
             BrokerClient broker = cluster.startBroker("a");
-            cluster.ok("topic create prices -q 1");
-            cluster.ok("group create " + GROUP + " --attribute pop.broadcast=true");
+            createBroadcast(cluster);
             AdminClient first = cluster.newClient();
             BrokerClient old = subscribe(first, broker);
             Messages.send(broker, "prices", "one");
@@ -60,14 +61,50 @@ class BroadcastReconnectTest {
                         != ResponseCode.SUCCESS);
             }
 
-            PopMessage pop =
-                    new PopMessage(GROUP, "prices", -1, 32, 60_000, 0, 0, false, Subscription.TAG, "*", false, null);
-            int code = subscribe(cluster.newClient(), broker)
-                    .call(pop, PopCodes.POLLING_TIMEOUT)
-                    .code();
-
-            assertThat(code).isEqualTo(fate == First.UNREGISTERS ? PopCodes.POLLING_TIMEOUT : ResponseCode.SUCCESS);
+            assertThat(receives(subscribe(cluster.newClient(), broker))).isEqualTo(fate != First.UNREGISTERS);
         }
+    }
+
+    /** The client has subscribed during the restart, or just before it. The broker learns that from its next heartbeat. */
+    @ParameterizedTest
+    @CsvSource({"10, true", "100, true", "130, false"})
+    void clientThatAppearsSoonAfterARestartReceivesEverythingSinceThen(
+            int seconds, boolean isReceived, @TempDir Path directory) throws Exception {
+        try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
+            cluster.startBroker("a");
+            createBroadcast(cluster);
+            cluster.stopBroker("a");
+            BrokerClient broker = cluster.startBroker("a");
+            Messages.send(broker, "prices", "one");
+            cluster.advanceWallClock(Duration.ofSeconds(seconds));
+
+            assertThat(receives(subscribe(cluster.newClient(), broker))).isEqualTo(isReceived);
+        }
+    }
+
+    @Test
+    void newClientReceivesNothingFromBeforeARestart(@TempDir Path directory) throws Exception {
+        try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
+            BrokerClient before = cluster.startBroker("a");
+            createBroadcast(cluster);
+            Messages.send(before, "prices", "one");
+            cluster.advanceWallClock(Duration.ofSeconds(10));
+            cluster.stopBroker("a");
+            BrokerClient broker = cluster.startBroker("a");
+
+            assertThat(receives(subscribe(cluster.newClient(), broker))).isFalse();
+        }
+    }
+
+    private static void createBroadcast(OperatedCluster cluster) {
+        cluster.ok("topic create prices -q 1");
+        cluster.ok("group create " + GROUP + " --attribute pop.broadcast=true");
+    }
+
+    private static boolean receives(BrokerClient consumer) {
+        PopMessage pop =
+                new PopMessage(GROUP, "prices", -1, 32, 60_000, 0, 0, false, Subscription.TAG, "*", false, null);
+        return consumer.call(pop, PopCodes.POLLING_TIMEOUT).code() == ResponseCode.SUCCESS;
     }
 
     private static BrokerClient subscribe(AdminClient client, BrokerClient broker) {

@@ -52,7 +52,9 @@ public final class ClientsFeature implements Feature {
     private static final int HEAP_PER_QUEUE = 2_048;
 
     private final BrokerConfig config;
+    private final Clock clock;
     private final StorageFeature storage;
+    private final Groups groups;
     private final Scheduler background;
     private final QueueLocks locks;
     private final LostLocks lostLocks;
@@ -80,7 +82,8 @@ public final class ClientsFeature implements Feature {
             Executor creating,
             Executor caughtUp) {
         config = context.config().get();
-        Clock clock = context.clock();
+        clock = context.clock();
+        this.groups = groups;
         this.storage = storage;
         background = context.background();
         MemoryBudget memory = context.memory();
@@ -148,6 +151,8 @@ public final class ClientsFeature implements Feature {
             metrics.gauge("pharos_clients", "Clients that are connected.", clients::size);
             show(metrics.server());
         });
+        broker.onRecover(
+                () -> reconnections.start(clock.wallMillis(), groups.all().keySet()));
         broker.onStart(() -> {
             owners.restore(earlier);
             background.every(Duration.ofSeconds(1), owners::expire);

@@ -9,17 +9,24 @@ import io.pharos.broker.client.Leaving;
 import io.pharos.broker.client.Member;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.remoting.Connection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Remembers since when a client of a broadcast by pop has subscribed, across its connections. Apache RocketMQ's push consumer
- * replaces its connection after a timeout, and does not say that it is the same subscriber. Passes all events on. Thread-safe.
+ * replaces its connection after a timeout or a restart of the broker, and does not say that it has run before. Passes all
+ * events on. Thread-safe.
  */
 public final class Reconnections implements ClientEvents {
+    /** So long after a restart, a running consumer has refreshed its route and sent a heartbeat. */
+    public static final Duration RETURN_TIMEOUT = Duration.ofMinutes(2);
+
     private static final int MAX_CLIENTS = 2_000;
 
     private final ClientEvents next;
@@ -30,6 +37,11 @@ public final class Reconnections implements ClientEvents {
 
     /** The same for clients that are members again, which may take long to pop. */
     private final Map<List<String>, Long> reconnected = new ConcurrentHashMap<>();
+
+    /** The groups that already broadcast when the broker started. Their clients may have subscribed while it was down. */
+    private volatile Set<String> earlierGroups = Set.of();
+
+    private volatile long startMillis;
 
     Reconnections(ClientEvents next, Predicate<String> broadcasts, Clock clock) {
         this.next = next;
@@ -42,7 +54,16 @@ public final class Reconnections implements ClientEvents {
                 .build();
     }
 
-    /** When a member's client has subscribed, on this connection, another open one, or one that has recently closed. */
+    /** The broker has loaded its groups, and is about to accept messages. */
+    void start(long nowMillis, Set<String> groups) {
+        startMillis = nowMillis;
+        earlierGroups = groups.stream().filter(broadcasts).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * When a member's client has subscribed, on this connection, another open one, or one that has recently closed. A client
+     * that appears soon after a restart counts from the restart.
+     */
     public long subscribedMillis(ConsumerGroup group, Member member) {
         List<String> client = List.of(group.name(), member.clientId());
         long earliest = Math.min(
@@ -53,7 +74,9 @@ public final class Reconnections implements ClientEvents {
                 earliest = Math.min(earliest, other.subscribedMillis());
             }
         }
-        return earliest;
+        boolean mayHaveReturned =
+                earlierGroups.contains(group.name()) && earliest - startMillis < RETURN_TIMEOUT.toMillis();
+        return mayHaveReturned ? Math.min(earliest, startMillis) : earliest;
     }
 
     @Override

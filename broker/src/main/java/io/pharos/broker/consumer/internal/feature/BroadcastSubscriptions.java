@@ -2,11 +2,11 @@ package io.pharos.broker.consumer.internal.feature;
 
 import io.pharos.broker.client.Clients;
 import io.pharos.broker.client.Member;
+import io.pharos.broker.client.internal.feature.Reconnections;
 import io.pharos.broker.position.internal.Caller;
 import io.pharos.broker.position.internal.EndLookups;
 import io.pharos.broker.position.internal.SubscriptionTime;
 import io.pharos.protocol.broker.PullMessage;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,9 +16,6 @@ import java.util.stream.Collectors;
  * restart, although its heartbeat comes later: clients before 5.2 forget their offsets while a broker is down. Thread-safe.
  */
 final class BroadcastSubscriptions {
-    /** By then, a running consumer has refreshed its route and sent a heartbeat. */
-    private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(2);
-
     private final Clients clients;
     private final EndLookups lookups;
 
@@ -49,7 +46,7 @@ final class BroadcastSubscriptions {
         boolean hasReturned = member == null
                 ? !returning.isEmpty()
                 : returning.contains(member.clientId())
-                        && member.subscribedMillis() - startMillis < RETURN_TIMEOUT.toMillis();
+                        && member.subscribedMillis() - startMillis < Reconnections.RETURN_TIMEOUT.toMillis();
         if (hasReturned) {
             return SubscriptionTime.seen(startMillis);
         }
