@@ -103,7 +103,8 @@ final class BatchRun {
                             runs.stream()
                                     .filter(ProgramRun::isInvisibleToDrain)
                                     .map(run -> run.result().name())
-                                    .toList());
+                                    .toList(),
+                            () -> inParallel(program -> runs.get(program).duringOutage()));
             }
             return true;
         } catch (RuntimeException failure) {

@@ -169,17 +169,20 @@ final class Cluster implements AutoCloseable {
         return command.output();
     }
 
-    /** Returns once the servers have recovered from it. A drain does not wait for the topics and groups that are {@code ignored}. */
-    void inject(Fault fault, List<String> ignored) {
+    /**
+     * Returns once the servers have recovered from it. A drain does not wait for the topics and groups that are {@code ignored}.
+     * {@code duringOutage} runs before a stopped or killed broker starts again on its store.
+     */
+    void inject(Fault fault, List<String> ignored, Runnable duringOutage) {
         Broker master = master();
         switch (fault) {
             case RESTART_BROKER -> {
                 master.child().terminate();
-                restart(master);
+                restart(master, duringOutage);
             }
             case KILL_BROKER -> {
                 master.child().kill();
-                restart(master);
+                restart(master, duringOutage);
             }
             case REPLACE_BROKER -> replace(master);
             case ELECT -> mustRun("broker elect " + lastGroup());
@@ -205,17 +208,18 @@ final class Cluster implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("no master in " + route));
     }
 
-    private void restart(Broker broker) {
+    private void restart(Broker broker, Runnable duringOutage) {
         await("the removal of " + broker.address())
                 .atMost(RECOVERY)
                 .until(() -> !nameServer.route(broker.name()).body().contains(broker.address()));
+        duringOutage.run();
         broker.restart();
     }
 
     private void replace(Broker master) {
         master.child().kill();
         Lab.remove(master.child().directory().resolve("store"));
-        restart(master);
+        restart(master, () -> {});
         awaitHealthy();
         if (!isApache() && losesReplacedStore()) {
             mustRun("broker add " + master.name() + " --accept-store --yes");

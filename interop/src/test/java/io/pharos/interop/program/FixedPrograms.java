@@ -187,6 +187,15 @@ final class FixedPrograms {
                     new Send(1),
                     RESTART_BROKER));
         }
+        programs.add(Program.of(
+                JAVA_5_5_0,
+                Way.POP_BROADCAST,
+                LAST,
+                new Step.ShareQueues(1),
+                new Start(0),
+                new Step.StartInOutage(2),
+                RESTART_BROKER,
+                new Send(1)));
         programs.addAll(everyWayThrough(RESTART_BROKER, JAVA_4_9_7));
         return new Batch(Topology.TWO_GROUPS_BEHIND_BALANCER, programs);
     }

@@ -103,6 +103,9 @@ final class Generator {
         Step send = random.nextInt(3) == 0 ? new SendToOneQueue(Outcome.GOOD) : new Send(1 + random.nextInt(3));
         for (Fault fault : faults) {
             steps.addAll(round(kinds, send, steps.stream().noneMatch(Start.class::isInstance)));
+            if (way == Way.POP_BROADCAST && random.nextBoolean()) {
+                steps.addAll(List.of(new Stop(2), new Step.StartInOutage(2)));
+            }
             steps.addAll(sendsKeys ? List.of(new Step.SendKeys(6), fault, new Step.SendKeys(1)) : List.of(fault));
         }
         steps.addAll(round(kinds, send, false));

@@ -35,6 +35,7 @@ final class ProgramRun {
     private final Canary canary;
     private final Incidents incidents;
     private final SortedSet<Integer> running = new TreeSet<>();
+    private final SortedSet<Integer> startsInOutage = new TreeSet<>();
 
     /** Whether the consumers may not have followed a move yet. A new message in each queue shows that they have. */
     private boolean isMoving;
@@ -105,6 +106,8 @@ final class ProgramRun {
                 traffic.sendToFirstQueue(isKnown ? send.first() : Outcome.GOOD);
             } else if (step instanceof Step.Start start) {
                 start(start.member());
+            } else if (step instanceof Step.StartInOutage start) {
+                startsInOutage.add(start.member());
             } else if (step instanceof Step.StartPopping start) {
                 startPopping(start.member());
             } else if (step instanceof Step.Stop stop) {
@@ -183,6 +186,10 @@ final class ProgramRun {
     }
 
     private void start(int member) {
+        start(member, true);
+    }
+
+    private void start(int member, boolean areAllQueuesUp) {
         if (running.contains(member) || (way == Way.LITE_ASSIGNED && !running.isEmpty())) {
             return;
         }
@@ -191,7 +198,7 @@ final class ProgramRun {
                 ? cluster.groups().size()
                 : traffic.queues().size();
         // Apache's broker fixes a broadcasting consumer's start only when that has found its queues.
-        boolean awaitsQueues = isFirst || (way == Way.BROADCAST && cluster.isApache());
+        boolean awaitsQueues = areAllQueuesUp && (isFirst || (way == Way.BROADCAST && cluster.isApache()));
         history.add("member " + member + " starts", model -> model.started(member));
         if (way.broadcastsByPop() && !isFirst) {
             // The member's earlier client may still be closing.
@@ -453,7 +460,13 @@ final class ProgramRun {
                 && (fault == Fault.RESTART_BROKER || fault == Fault.KILL_BROKER);
     }
 
+    /** Runs while a broker is down. */
+    void duringOutage() {
+        startsInOutage.forEach(member -> attempt("during the outage", () -> start(member, false)));
+    }
+
     void recoverFrom(Fault fault) {
+        startsInOutage.clear();
         if (fault == Fault.REPLACE_BROKER || fault == Fault.ADD_GROUP) {
             if (way.hasRequestMode()) {
                 // A request mode needs its topic.

@@ -75,6 +75,14 @@ sealed interface Step {
         }
     }
 
+    /** Starts a member during the next {@link Fault}, if that restarts a broker, while the broker is down. */
+    record StartInOutage(int member) implements Step {
+        @Override
+        public String toString() {
+            return "new StartInOutage(" + member + ")";
+        }
+    }
+
     /** Gives the group order per key, and starts a member that pops beside those that pull, as a rolling deploy does. */
     record StartPopping(int member) implements Step {
         @Override
