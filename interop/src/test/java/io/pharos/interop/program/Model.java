@@ -135,6 +135,10 @@ final class Model {
             }
             return;
         }
+        if (way == Way.PULL) {
+            // The broker may now take an earlier member for this one.
+            readers.keySet().forEach(this::applyLimits);
+        }
         for (Message message : stored()) {
             Claim claim = claim(reader, message);
             claim.isOwed = from == From.FIRST && message.isCertain() && message.number() >= resetTo.orElse(0);
@@ -219,11 +223,17 @@ final class Model {
         isDisturbed = true;
         running.remove(member);
         queuesReleased();
-        readers.getOrDefault(member, Map.of()).forEach((number, claim) -> {
-            claim.isOwed &= !way.broadcastsByPop()
-                    && limitOf(member, messages.get(number))
-                            .filter(excused::contains)
-                            .isEmpty();
+        if (way.broadcastsByPop()) {
+            readers.getOrDefault(member, Map.of()).values().forEach(claim -> claim.isOwed = false);
+        }
+        applyLimits(member);
+    }
+
+    private void applyLimits(int reader) {
+        readers.getOrDefault(reader, Map.of()).forEach((number, claim) -> {
+            claim.isOwed &= limitOf(reader, messages.get(number))
+                    .filter(excused::contains)
+                    .isEmpty();
         });
     }
 

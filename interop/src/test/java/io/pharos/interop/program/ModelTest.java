@@ -168,6 +168,22 @@ class ModelTest {
     }
 
     @Test
+    void anOffsetFromBeforeABreakIsExcusedOnceItsGroupHasASecondMember() {
+        Model model = new Model(Way.PULL, From.FIRST, Set.of(ClientLimit.OWN_OFFSET_FROM_BEFORE_A_BREAK));
+        model.started(0);
+        model.sent(new Message(0, Outcome.GOOD, new Queue("a", 0), 0, true));
+        model.stopped(0);
+        model.lost(List.of("a"), true);
+        model.sent(new Message(1, Outcome.GOOD, new Queue("a", 0), 0, true));
+        assertThat(model.awaited(0)).hasSize(1);
+
+        model.started(2);
+
+        assertThat(model.awaited(0)).isEmpty();
+        assertThat(model.awaited(2)).hasSize(1);
+    }
+
+    @Test
     void keyKeepsItsOrderInAnotherQueue() {
         Model model = new Model(Way.GRPC_KEYS, Program.From.FIRST, Set.of());
         model.started(0);
