@@ -153,8 +153,8 @@ class GrpcBalancerTest {
                     .flatMap(application -> application.sent.get(topic).stream())
                     .toList();
             applications.forEach(application -> Inspector.nowOrEventually(application.name + " on " + topic)
-                    .untilAsserted(() -> assertThat(application.missing(topic, sent))
-                            .isEmpty()));
+                    .untilAsserted(
+                            () -> assertThat(application.missing(topic, sent)).isEmpty()));
         }
     }
 
