@@ -343,6 +343,10 @@ final class ProgramRun {
             cluster.mustRun("topic delete " + name + " --yes");
         }
         traffic.declare();
+        if (way == Way.POP_BROADCAST) {
+            // The request mode was deleted with the topic, so members pull until their next rebalance.
+            observer.pause();
+        }
     }
 
     private void lose(List<String> brokers) {
