@@ -356,7 +356,12 @@ final class BrokerFeatures {
                 consumers.progress.lag(),
                 state.stats);
         var peers = new OrderFeature.Peers(
-                frontEnds.cluster(), consumers.nameServers.store(), consumers.polls, pops.lite, pops.keys);
+                frontEnds.cluster(),
+                consumers.nameServers.store(),
+                consumers.polls,
+                pops.lite,
+                pops.keys,
+                features.feature(TransactionsFeature.class));
         features.add(new OrderFeature(context, storage, readers, peers, threads.lanes()));
         var tables = new ApacheMaster.Tables(
                 state.topics, state.groups, state.offsets.table().replicated(), state.delays);

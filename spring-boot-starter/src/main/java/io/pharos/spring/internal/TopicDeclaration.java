@@ -103,7 +103,7 @@ final class TopicDeclaration {
         }
         Runnable rest = () -> {
             if (addsQueues) {
-                topics().addQueues(name, declared.queues());
+                history.addQueues(declared.queues());
             }
             history.record(declared.queues(), declared.attributes());
         };

@@ -69,12 +69,18 @@ public final class TopicHistory {
     /** Creates the topic where it is missing, with its present settings, unless it was declared for the same broker groups before. */
     public void extendToNewBrokers() {
         if (!all.values().contains(brokers())) {
-            admin.tryChange(() -> new TopicAdmin(admin.client())
+            admin.tryChange(() -> new TopicAdmin(admin.client(), false)
                             .create(admin.scope(), topic, new TopicChange(null, null, null, null, Map.of())))
                     .ifPresentOrElse(
                             reason -> LOG.info("declared topic not extended topic=[{}] reason=[{}]", topic, reason),
                             this::recordBrokers);
         }
+    }
+
+    /** Raises the number of queues. The masters move the keys afterwards, so that no start waits for that. */
+    public void addQueues(int queues) {
+        TopicChange change = new TopicChange(queues, queues, null, null, Map.of());
+        admin.change(() -> new TopicAdmin(admin.client(), false).updateAsConfirmed(admin.scope(), topic, change));
     }
 
     /** Records that the topic was created on all broker groups. */

@@ -19,6 +19,8 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.base.Clock;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.order.LimitSlots.Intent;
+import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.Names;
 import java.time.Duration;
@@ -101,7 +103,8 @@ public final class Drain {
     /** Tells the operator what the move of this broker's keys means. Changes nothing. */
     public void previewKeys() {
         if (Permissions.canWrite(broker.permission())) {
-            new KeyMoves(broker.client()).preview(broker.topics().keySet(), Set.of());
+            new KeyMoves(broker.client())
+                    .preview(broker.topics().keySet(), Limits.plannedLeave(broker.name(), Intent.CHANGE));
         }
     }
 

@@ -9,6 +9,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Poller;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.LimitSlots.Intent;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.Slots;
@@ -38,15 +39,21 @@ public final class KeyMoves {
     private static final Duration QUICK_MOVE = Duration.ofSeconds(3);
 
     private static final Duration SLOW_POLL = Duration.ofMillis(700);
-    private static final int MAX_PREVIEWS = 20;
 
     private final AdminClient client;
+    private final boolean waits;
     private final TopicSlots.Findings findings = new TopicSlots.Findings();
 
     /** The groups that had keys and did not respond when their writes were stopped. */
     private final Set<String> down = new HashSet<>();
 
     public KeyMoves(AdminClient client) {
+        this(client, true);
+    }
+
+    /** {@code waits} is false for an application's start, which only opens queues, and leaves their keys to the masters. */
+    public KeyMoves(AdminClient client, boolean waits) {
+        this.waits = waits;
         this.client = client;
     }
 
@@ -62,7 +69,7 @@ public final class KeyMoves {
     /** {@code mayRaiseLevel} is false for a change that may be the way back to an earlier release. */
     public List<String> uncovered(Collection<String> candidates, Set<String> joining, boolean mayRaiseLevel) {
         SlotSurvey all = SlotSurvey.read(client, null);
-        List<String> ordered = all.topics(null, SlotSurvey::needsOrder);
+        List<String> ordered = all.ordered(null);
         return candidates.stream()
                 .distinct()
                 .filter(name ->
@@ -76,23 +83,18 @@ public final class KeyMoves {
 
     /** Whether a change of a topic's queues keeps the order of its keys. */
     public boolean covers(String topic) {
-        return !SlotSurvey.read(client, topic)
-                        .topics(topic, SlotSurvey::needsOrder)
-                        .isEmpty()
+        return !SlotSurvey.read(client, topic).ordered(topic).isEmpty()
                 && topic(topic).canKeepOrder(Set.of());
     }
 
     /** The topics that groups read in order at one broker. */
     public static List<String> readInOrderAt(BrokerClient broker) {
-        List<GetSlots.Status> own = SlotSurvey.read(broker, null);
-        List<String> confirmed = own.isEmpty()
-                ? List.of()
-                : SlotSurvey.read(broker.client(), null).topics(null, SlotSurvey::needsOrder);
-        return own.stream()
-                .filter(SlotSurvey::needsOrder)
-                .filter(status -> status.readers().expected().isEmpty() || confirmed.contains(status.topic()))
-                .map(GetSlots.Status::topic)
-                .toList();
+        List<String> own = new SlotSurvey(Map.of(broker, SlotSurvey.read(broker, null))).ordered(null);
+        return own.isEmpty()
+                ? own
+                : SlotSurvey.read(broker.client(), null).ordered(null).stream()
+                        .filter(own::contains)
+                        .toList();
     }
 
     /** The topics in which a broker's gRPC producers place keys by the formula of the Java clients. */
@@ -103,35 +105,29 @@ public final class KeyMoves {
                 .toList();
     }
 
-    /** Says what it would mean if a broker group got the keys of some topics, or gave up its own. Changes nothing. */
-    public void preview(Collection<String> topics, Set<String> joining) {
+    /** Says what it would mean if some broker groups got the keys of some topics, or gave up their own. Changes nothing. */
+    public void preview(Collection<String> topics, Limits after) {
         SlotSurvey all = SlotSurvey.readIfPossible(client);
+        boolean mayUseSlots = after.intent() != Intent.RESTART || all.isInUse();
         preview(
                 all,
-                all.topics(null, SlotSurvey::needsOrder).stream()
+                all.ordered(null).stream()
                         .filter(topics::contains)
                         .map(this::topic)
-                        .filter(topic -> topic.canKeepOrder(joining))
+                        .filter(topic -> isCovered(topic, after.queues().keySet(), mayUseSlots))
                         .toList(),
-                Limits.of(joining, Limits.UNLIMITED));
+                after);
     }
 
     private void preview(SlotSurvey all, List<TopicSlots> topics, Limits after) {
-        topics.stream()
-                .limit(MAX_PREVIEWS)
-                .forEach(topic -> client.noticeOnce(
-                        "keys of " + topic.name(),
-                        () -> MovePreview.of(client, topic.name(), all.of(topic.name()), topic.expectsDetour(after))));
-        if (topics.size() > MAX_PREVIEWS) {
-            client.noticeOnce(
-                    "keys", () -> List.of("the keys of " + (topics.size() - MAX_PREVIEWS) + " more topics move too"));
-        }
+        topics.forEach(topic -> client.noticeOnce(
+                "keys of " + topic.name(), () -> MovePreview.of(client, topic, all.of(topic.name()), after)));
     }
 
     /** As {@link #fix} before a group leaves, and says what the move means. */
-    private List<TopicSlots> prepareLeave(Limits leave, Predicate<TopicSlots> isAffected, boolean mayRaiseLevel) {
+    private List<TopicSlots> prepareLeave(Limits leave, Predicate<TopicSlots> isAffected) {
         SlotSurvey all = SlotSurvey.read(client, null);
-        List<TopicSlots> fixed = fix(all, null, isAffected, Set.of(), mayRaiseLevel);
+        List<TopicSlots> fixed = fix(all, null, isAffected, Set.of(), leave.intent() != Intent.RESTART);
         preview(all, fixed, leave);
         return fixed;
     }
@@ -146,10 +142,10 @@ public final class KeyMoves {
             Predicate<TopicSlots> isAffected,
             Set<String> joining,
             boolean mayRaiseLevel) {
-        List<String> ordered = all.topics(only, SlotSurvey::needsOrder);
+        List<String> ordered = all.ordered(only);
         boolean mayUseSlots = mayRaiseLevel || all.isInUse();
         List<TopicSlots> fixed = new ArrayList<>();
-        for (String name : all.topics(only, status -> SlotSurvey.needsOrder(status) || status.deduplicates())) {
+        for (String name : all.topics(only, status -> all.needsOrder(status) || status.deduplicates())) {
             TopicSlots topic = topic(name);
             if (!isAffected.test(topic)) {
                 continue;
@@ -205,6 +201,10 @@ public final class KeyMoves {
     }
 
     private void await(List<TopicSlots> topics, Limits limits, Goal goal) {
+        if (!waits) {
+            topics.forEach(topic -> topic.send(limits));
+            return;
+        }
         Poller poller = client.poller();
         Optional<TopicSlots> pending = poller.until(QUICK_MOVE, () -> poll(topics, limits, goal), Optional::isEmpty);
         if (pending.isPresent()) {
@@ -226,23 +226,38 @@ public final class KeyMoves {
         afterChange(() -> {
             topics.forEach(topic -> topic.awaitRoute(opened));
             await(topics, Limits.of(opened, Limits.UNLIMITED), Goal.MOVED);
+            finish(topics);
             topics.forEach(topic -> topic.awaited(Limits.NONE)
                     .ifPresent(groups -> client.warn("the keys of topic " + topic.name()
                             + " spread over all its queues once " + groups + " can take part")));
         });
     }
 
+    /** Tells the masters that the command has ended, so that no later change gathers keys. */
+    private void finish(List<TopicSlots> topics) {
+        if (waits) {
+            topics.forEach(topic -> topic.send(Limits.NONE));
+        }
+    }
+
+    /** The same after the steps of a restart. */
+    public void finish() {
+        finish(topics(null, Slots::isFixed));
+    }
+
     /** Moves the keys away from a broker group. Call it before its writes stop. */
     public void leave(String broker) {
-        Limits leave = Limits.plannedLeave(broker);
-        await(prepareLeave(leave, topic -> topic.needsMoveFrom(Set.of(broker)), true), leave, Goal.LEFT);
+        Limits leave = Limits.plannedLeave(broker, Intent.CHANGE);
+        List<TopicSlots> topics = prepareLeave(leave, topic -> topic.needsMoveFrom(Set.of(broker)));
+        await(topics, leave, Goal.LEFT);
+        finish(topics);
     }
 
     /** One step of {@link #leave} for a restart. Returns a topic of which a producer may still send keys to the group. */
     public Optional<String> stepToLeave(String broker) {
-        Limits leave = Limits.plannedLeave(broker);
+        Limits leave = Limits.plannedLeave(broker, Intent.RESTART);
         Predicate<TopicSlots> isAffected = topic -> topic.needsMoveFrom(Set.of(broker)) || topic.hasJustLeft(broker);
-        return poll(prepareLeave(leave, isAffected, false), leave, Goal.UNUSED).map(TopicSlots::name);
+        return poll(prepareLeave(leave, isAffected), leave, Goal.UNUSED).map(TopicSlots::name);
     }
 
     /** One step of the wait for the keys after some groups accept writes again. Returns a topic whose keys are still moving. */
@@ -292,7 +307,11 @@ public final class KeyMoves {
                         warnOfDisorder(topic.name(), owner + " does not respond");
                     }));
             await(topics, Limits.of(running, 0), Goal.LEFT);
-            if (!topics.isEmpty() && !running.isEmpty()) {
+            finish(topics);
+            if (!running.isEmpty()
+                    && topics.stream()
+                            .map(topic -> topic.wanted(Limits.NONE))
+                            .anyMatch(wanted -> wanted.gathers() || wanted.mayHaveNamedKeys())) {
                 client.warn("ordered consumers that have not finished their messages on " + String.join(", ", running)
                         + " wait while it is down; run 'pharos drain' before a long stop");
             }
@@ -472,6 +491,7 @@ public final class KeyMoves {
         Limits unified = new Limits(
                 Limits.of(topic.routedQueues().keySet(), Limits.UNLIMITED).queues(), List.of(), true);
         await(List.of(topic), unified, Goal.MOVED);
+        finish(List.of(topic));
         topic.awaited(unified).ifPresent(groups -> {
             throw topic.blockedBy(groups);
         });

@@ -7,7 +7,11 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.order.Gathering;
 import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.LimitSlots.Intent;
+import io.pharos.protocol.internal.order.LimitSlots.Limits;
+import io.pharos.protocol.internal.order.WantedSlots;
 import io.pharos.protocol.internal.pop.GetBlockedKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,40 +33,62 @@ final class MovePreview {
 
     /** {@code statuses} are from a query for all topics, which names only each topic's own groups. */
     static List<String> of(
-            AdminClient client, String topic, Map<BrokerClient, GetSlots.Status> statuses, boolean isDetour) {
-        long routeSeconds = statuses.values().stream()
-                        .anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE))
-                ? max(client, statuses.keySet(), broker -> broker.config().number("permissionGraceSeconds"))
-                : 0;
+            AdminClient client, TopicSlots slots, Map<BrokerClient, GetSlots.Status> statuses, Limits after) {
+        String topic = slots.name();
+        WantedSlots wanted = slots.wanted(after);
+        long routeSeconds = wanted.gathers() ? slots.routeSeconds() : 0;
         Set<Long> hashes = statuses.values().stream()
                 .flatMap(status -> status.readers().started().stream())
                 .collect(Collectors.toSet());
-        StringBuilder summary = new StringBuilder("the keys of topic " + topic + " move in order");
-        if (routeSeconds > 0 && isDetour) {
-            summary.append(", through the queues of one broker group, in two or three steps of ")
-                    .append(routeSeconds)
-                    .append(" s");
-        } else if (routeSeconds > 0) {
-            summary.append(", through one queue for about ")
-                    .append(2 * routeSeconds)
-                    .append(" s, so an orderly consumer processes about ")
-                    .append(routeSeconds)
-                    .append(" s of all its messages in one thread");
-        }
-        List<String> warnings = new ArrayList<>();
+        StringBuilder waits = new StringBuilder();
+        StringBuilder lags = new StringBuilder();
+        List<String> failing = new ArrayList<>();
         for (String group : namesOf(client, statuses.keySet(), hashes).stream()
                 .limit(MAX_GROUPS)
                 .toList()) {
             long lagSeconds = max(client, statuses.keySet(), broker -> lagSeconds(broker, group, topic));
-            summary.append("; group %s waits %s %d s"
+            waits.append("; group %s waits %s %d s"
                     .formatted(group, routeSeconds > 0 ? "at least" : "about", Math.max(1, routeSeconds + lagSeconds)));
+            lags.append("; group %s is %d s behind".formatted(group, lagSeconds));
             statuses.keySet()
                     .forEach(broker -> failingMessage(broker, group, topic)
-                            .ifPresent(message -> warnings.add("warning: in group " + group + ", " + message
+                            .ifPresent(message -> failing.add("warning: in group " + group + ", " + message
                                     + "; moved keys wait until it is finished or skipped")));
         }
-        warnings.add(0, summary.toString());
-        return warnings;
+        List<String> lines = new ArrayList<>();
+        if (wanted.gathers() || wanted.mayHaveNamedKeys()) {
+            String way = wanted.gathers() ? wayOf(slots, after, routeSeconds) : " for Pharos's client, gRPC and HTTP";
+            lines.add("the keys of topic " + topic + " move in order" + way + waits);
+            lines.addAll(failing);
+        }
+        if (!wanted.gathers() && wanted.hasRoutedProducers()) {
+            lines.add("warning: the keys of topic " + topic
+                    + " move without order for producers that follow routes, because "
+                    + reasonOf(wanted.gathering()) + lags
+                    + "; newer messages can overtake that backlog, so let the consumers"
+                    + " catch up first, or use replicas, with which a restart moves no key; " + KeyMoves.LIMITS);
+        }
+        return lines;
+    }
+
+    private static String wayOf(TopicSlots slots, Limits after, long seconds) {
+        if (after.intent() == Intent.RESTART && slots.wanted(after).mayPublishOrderConf()) {
+            return ", to the other broker groups and back, in one step of %d s each".formatted(seconds);
+        }
+        return slots.expectsDetour(after)
+                ? ", through the queues of one broker group, in two or three steps of %d s".formatted(seconds)
+                : ", through one queue for about %d s, so an orderly consumer processes about %d s of all its messages in one thread"
+                        .formatted(2 * seconds, seconds);
+    }
+
+    private static String reasonOf(Gathering gathering) {
+        return switch (gathering) {
+            case NEVER -> "the topic has " + Gathering.ATTRIBUTE + "=never";
+            case SEVERAL_PROCESSES ->
+                "several such processes send to it, and it lacks " + Gathering.ATTRIBUTE + "=always";
+            case UNKNOWN -> "its masters have just started, and cannot count those yet";
+            default -> "one of its broker groups is down or full";
+        };
     }
 
     /** See {@link GetSlots.Readers#hashOf}. */
@@ -73,7 +99,7 @@ final class MovePreview {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static long max(AdminClient client, Set<BrokerClient> brokers, Function<BrokerClient, Long> query) {
+    static long max(AdminClient client, Set<BrokerClient> brokers, Function<BrokerClient, Long> query) {
         return client.gather(brokers, query).value().values().stream().reduce(0L, Math::max);
     }
 

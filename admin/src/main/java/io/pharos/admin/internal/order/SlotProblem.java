@@ -73,16 +73,18 @@ public record SlotProblem(@Nullable String group, String topic, String problem, 
 
     /** The problems of all topics. A broker that does not respond is reported by other checks. */
     public static List<SlotProblem> find(AdminClient client, List<BrokerClient> brokers) {
-        Map<BrokerClient, List<GetSlots.Status>> all = SlotSurvey.combine(
-                        client.gather(brokers, broker -> SlotSurvey.read(broker, null))
-                                .value())
-                .reports();
+        SlotSurvey all = new SlotSurvey(
+                client.gather(brokers, broker -> SlotSurvey.read(broker, null)).value());
         List<SlotProblem> problems = new ArrayList<>();
-        all.forEach((broker, topics) -> problems.addAll(
-                waits(broker, topics, wait -> !wait.sourceResponds() || wait.seconds() >= LONG_WAIT_SECONDS, brokers)));
-        all.values().stream()
+        all.reports()
+                .forEach((broker, topics) -> problems.addAll(waits(
+                        broker,
+                        topics,
+                        wait -> !wait.sourceResponds() || wait.seconds() >= LONG_WAIT_SECONDS,
+                        brokers)));
+        all.reports().values().stream()
                 .flatMap(List::stream)
-                .filter(status -> status.readInOrder() || status.slots().version() > 0)
+                .filter(status -> all.needsOrder(status) || status.slots().version() > 0)
                 .collect(Collectors.groupingBy(GetSlots.Status::topic, TreeMap::new, Collectors.toList()))
                 .forEach((topic, statuses) -> problemOf(client, topic, statuses)
                         .ifPresent(problem -> problems.add(new SlotProblem(

@@ -9,8 +9,6 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.GetSlots;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,25 +16,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What each responding master reports of slots. Nothing from one that knows no slots, or hides them from this caller. */
 record SlotSurvey(Map<BrokerClient, List<GetSlots.Status>> reports) {
-    /** A master cannot tell a new consumer group from one that reads only at the others. */
-    static SlotSurvey combine(Map<BrokerClient, List<GetSlots.Status>> reports) {
-        Set<Long> started = new HashSet<>();
-        reports.values()
-                .forEach(own ->
-                        own.forEach(status -> started.addAll(status.readers().started())));
-        Map<BrokerClient, List<GetSlots.Status>> all = new LinkedHashMap<>(reports);
-        all.replaceAll((broker, own) ->
-                own.stream().map(status -> status.given(started)).toList());
-        return new SlotSurvey(all);
-    }
-
     /** For one topic, or for null for all. */
     static SlotSurvey read(AdminClient client, @Nullable String topic) {
-        return combine(
+        return new SlotSurvey(
                 Survey.of(client, Scope.ALL, broker -> read(broker, topic)).value());
     }
 
@@ -51,7 +38,7 @@ record SlotSurvey(Map<BrokerClient, List<GetSlots.Status>> reports) {
                 client.warn(
                         "any ordering keys move without order, because the brokers deny this caller the list of topics; use an administrator's credential");
             }
-            return combine(all);
+            return new SlotSurvey(all);
         } catch (AdminException noBroker) {
             return new SlotSurvey(Map.of());
         }
@@ -72,8 +59,28 @@ record SlotSurvey(Map<BrokerClient, List<GetSlots.Status>> reports) {
                 : List.of();
     }
 
-    static boolean needsOrder(GetSlots.Status status) {
-        return status.readInOrder() || status.slots().isFixed();
+    /** The groups that are expected to read a topic in order, and have started nowhere. A master cannot tell them from those that read only at the others. */
+    Set<Long> newGroups(Stream<GetSlots.Status> statuses) {
+        Set<Long> expected =
+                statuses.flatMap(status -> status.readers().expected().stream()).collect(Collectors.toSet());
+        if (!expected.isEmpty()) {
+            reports.values()
+                    .forEach(own ->
+                            own.forEach(status -> status.readers().started().forEach(expected::remove)));
+        }
+        return expected;
+    }
+
+    boolean needsOrder(GetSlots.Status status) {
+        return status.slots().isFixed()
+                || (status.readInOrder()
+                        && (status.readers().expected().isEmpty()
+                                || !newGroups(Stream.of(status)).isEmpty()));
+    }
+
+    /** The topics that need order. {@code only} is null for all. */
+    List<String> ordered(@Nullable String only) {
+        return topics(only, this::needsOrder);
     }
 
     Set<String> brokers() {

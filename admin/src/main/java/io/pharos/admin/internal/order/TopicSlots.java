@@ -42,9 +42,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A command's view of the slots of one topic. Each step can be repeated after an interruption. Not thread-safe. */
 final class TopicSlots {
@@ -62,6 +65,8 @@ final class TopicSlots {
     /** What the operation has learned about the cluster, for its further topics. */
     private final Findings findings;
 
+    private SlotSurvey survey = new SlotSurvey(Map.of());
+
     /** The masters that know slots. */
     private Map<BrokerClient, GetSlots.Status> brokers = Map.of();
 
@@ -69,6 +74,9 @@ final class TopicSlots {
     private Set<String> unable = Set.of();
 
     private TopicRoute route = Route.MISSING.source();
+
+    /** When the keys were last seen in a queue beyond the limits, in monotonic nanoseconds. */
+    private @Nullable Long usedNanos;
 
     /** What a command waits for. Keys that cannot move count as arrived. */
     enum Goal {
@@ -108,9 +116,9 @@ final class TopicSlots {
     }
 
     private void refresh() {
-        SlotSurvey all = SlotSurvey.read(client, topic);
-        brokers = all.of(topic);
-        unable = new HashSet<>(all.brokers());
+        survey = SlotSurvey.read(client, topic);
+        brokers = survey.of(topic);
+        unable = new HashSet<>(survey.brokers());
         brokers.keySet().forEach(broker -> unable.remove(broker.name()));
         Partial<Map<String, Optional<TopicRoute>>> routes = client.gather(
                 client.nameServers(),
@@ -249,28 +257,25 @@ final class TopicSlots {
                 client.warn("topic " + topic + " gets its first slots without " + String.join(", ", down)
                         + "; start that while another broker group runs, or newer messages can overtake older ones");
             }
-            record(Slots.of(routedQueues(), slots().unified()), joining);
+            record(own -> own.isFixed() ? own : Slots.of(routedQueues(), own.unified()), joining);
         } else if (!running().containsAll(joining)) {
             // This move must not cross one that the masters begin.
             if (!until(TIMEOUT, () -> advance(Limits.NONE, Goal.MOVED) && isAtLeast(GetSlots.Phase.SETTLED))) {
                 throw unfinished();
             }
-            record(slots(), joining);
+            record(own -> own, joining);
         }
     }
 
     /** Nothing else would tell an operator why a topic that no group reads in order gets slots. */
     private void warnOfPresumedOrder() {
-        List<GetSlots.Readers> readers = statuses()
-                .filter(GetSlots.Status::readInOrder)
-                .map(GetSlots.Status::readers)
-                .toList();
-        if (readers.isEmpty() || readers.stream().anyMatch(own -> own.expected().isEmpty())) {
+        Set<Long> expected = survey.newGroups(statuses());
+        if (expected.isEmpty()
+                || statuses()
+                        .anyMatch(own ->
+                                own.readInOrder() && own.readers().expected().isEmpty())) {
             return;
         }
-        Set<Long> expected =
-                readers.stream().flatMap(own -> own.expected().stream()).collect(Collectors.toSet());
-        readers.forEach(own -> own.started().forEach(expected::remove));
         Set<String> names = MovePreview.namesOf(client, brokers.keySet(), expected);
         client.warn("topic " + topic + " gets slots, because a group with order has yet to start and may read it"
                 + (names.isEmpty() ? "" : ": " + String.join(", ", names)) + "; see docs/operations/order.md");
@@ -280,14 +285,14 @@ final class TopicSlots {
     void announceMove(Set<String> joining) {
         if (canKeepOrder(joining) && holders(joining).count() > 1) {
             requireConnected(running(), joining);
-            record(Slots.of(Map.of(), slots().unified()), joining);
+            record(own -> own, joining);
         }
     }
 
     /** Lets the keys follow the route, without order. It needs no exchange between the masters. */
     void unfix() {
         if (slots().isFixed()) {
-            record(Slots.of(Map.of(), slots().unified()), Set.of());
+            record(Slots::ended, Set.of());
         }
     }
 
@@ -295,7 +300,7 @@ final class TopicSlots {
     void unifyNew() {
         var unused = until(ROUTE_TIMEOUT, () -> !route.queues().isEmpty());
         if (slots().version() == 0 && unable.isEmpty() && canKeepOrder(Set.of())) {
-            record(Slots.of(Map.of(), true), Set.of());
+            record(own -> own.version() == 0 ? Slots.of(Map.of(), true) : own, Set.of());
         }
     }
 
@@ -312,15 +317,24 @@ final class TopicSlots {
         var unused = until(ROUTE_TIMEOUT, () -> routedQueues().entrySet().containsAll(expected.entrySet()));
     }
 
-    private WantedSlots wanted(Limits limits) {
+    WantedSlots wanted(Limits limits) {
         Map<String, QueueOffer> offers = new HashMap<>();
         brokers.forEach((broker, status) -> offers.put(
                 broker.name(),
                 requireNonNullElse(
                         status.offer(), QueueOffer.unknown(status.producers().contains(GetSlots.Placement.ROUTE)))));
         offers.keySet().retainAll(running());
+        SlotMove.Kind last = current()
+                .flatMap(status -> Stream.ofNullable(status.kind()))
+                .findAny()
+                .orElse(SlotMove.Kind.DIRECT);
         return new WantedSlots(
-                slots(), route, offers, WantedSlots.needsAbandoned(slots(), route) ? abandoned() : Set.of(), limits);
+                slots(),
+                last,
+                route,
+                offers,
+                WantedSlots.needsAbandoned(slots(), route) ? abandoned() : Set.of(),
+                limits);
     }
 
     /** Whether the keys would take a {@link Detour} for a change. A group that joins is expected to get as many queues as the others. */
@@ -355,11 +369,11 @@ final class TopicSlots {
 
     /** Passes limits on to the masters, and returns whether the keys have reached a goal. Throws if they cannot leave. */
     boolean advance(Limits limits, Goal goal) {
-        List<BrokerClient> leaders = holders(Set.of())
-                .filter(broker -> requireNonNull(brokers.get(broker)).offer() != null)
-                .toList();
-        List<Outcome> failures = client.gather(leaders, broker -> broker.call(LimitSlots.of(topic, limits)))
-                .failures();
+        if (!limits.admit(slots())) {
+            usedNanos = client.clock().monotonicNanos();
+        }
+        List<BrokerClient> leaders = leaders();
+        List<Outcome> failures = send(limits);
         refresh();
         if (!slots().isFixed()) {
             return true;
@@ -384,9 +398,39 @@ final class TopicSlots {
         }
         return isAtLeast(GetSlots.Phase.OPEN)
                 && (next.isEmpty() || (hasLeft && goal != Goal.MOVED))
-                && (goal != Goal.UNUSED
-                        || isAtLeast(GetSlots.Phase.SETTLED)
-                        || previous().filter(limits::admit).isPresent());
+                && (goal != Goal.UNUSED || isUnused(limits));
+    }
+
+    /** A broker refuses the sends to a closed queue, so the command waits for old routes even if no group does. */
+    private boolean isUnused(Limits limits) {
+        return (isAtLeast(GetSlots.Phase.SETTLED)
+                        || previous().filter(limits::admit).isPresent())
+                && (usedNanos == null
+                        || !hasRoutedProducers()
+                        || TimeUnit.NANOSECONDS.toSeconds(client.clock().monotonicNanos() - usedNanos)
+                                >= routeSeconds());
+    }
+
+    private boolean hasRoutedProducers() {
+        return statuses().anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE));
+    }
+
+    /** The route grace period. */
+    long routeSeconds() {
+        return MovePreview.max(
+                client, brokers.keySet(), broker -> broker.config().number("permissionGraceSeconds"));
+    }
+
+    private List<BrokerClient> leaders() {
+        return holders(Set.of())
+                .filter(broker -> requireNonNull(brokers.get(broker)).offer() != null)
+                .toList();
+    }
+
+    /** Passes limits on to the masters, and returns the failures. */
+    List<Outcome> send(Limits limits) {
+        return client.gather(leaders(), broker -> broker.call(LimitSlots.of(topic, limits)))
+                .failures();
     }
 
     /** The groups that are down or full, and without which the keys cannot get where they belong. */
@@ -431,16 +475,25 @@ final class TopicSlots {
                 .requireConfirmed(holders(Set.of()).toList());
     }
 
-    /** Records slots that move no key. */
-    private void record(Slots target, Set<String> joining) {
+    /** Records slots that move no key. If a move of the masters comes first, it records them after that one. */
+    private void record(UnaryOperator<Slots> change, Set<String> joining) {
         if (slots().version() == 0) {
             requireConfirmed();
             raiseLevel(joining);
         }
         Slots from = slots();
-        boolean waitsForRoutes =
-                statuses().anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE));
-        begin(new SlotMove(from, target.after(from, client.clock().wallMillis()), waitsForRoutes, List.of()), joining);
+        Slots to = change.apply(from).after(from, client.clock().wallMillis());
+        try {
+            begin(new SlotMove(from, to, hasRoutedProducers(), List.of()), joining);
+        } catch (AdminException refused) {
+            if (!refused.hasCode(ResponseCode.INVALID_PARAMETER)
+                    || !until(
+                            ROUTE_TIMEOUT,
+                            () -> slots().version() > from.version() && isAtLeast(GetSlots.Phase.SETTLED))) {
+                throw refused;
+            }
+            record(change, joining);
+        }
         refresh();
         if (!until(TIMEOUT, () -> isAtLeast(GetSlots.Phase.OPEN))) {
             throw unfinished();

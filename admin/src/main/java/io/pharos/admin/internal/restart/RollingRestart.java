@@ -1,5 +1,6 @@
 package io.pharos.admin.internal.restart;
 
+import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.FenceAdmin;
@@ -13,6 +14,8 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.SetFence;
+import io.pharos.protocol.internal.order.LimitSlots.Intent;
+import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -151,7 +154,10 @@ public final class RollingRestart {
             if (unready.isPresent()) {
                 warnings.add(unready.get().reason());
             } else if (rules.needsWritesStopped(server)) {
-                DrainPlan drain = DrainPlan.check(all.roster().broker(server.group()));
+                BrokerClient broker = all.roster().broker(server.group());
+                new KeyMoves(client)
+                        .preview(broker.topics().keySet(), Limits.plannedLeave(broker.name(), Intent.RESTART));
+                DrainPlan drain = DrainPlan.check(broker);
                 drain.problems().forEach(problem -> problems.add(server + ": " + problem));
                 drain.warnings().forEach(warning -> warnings.add(server + ": " + warning));
             } else {
@@ -191,6 +197,7 @@ public final class RollingRestart {
             waiter.until(() -> new KeyMoves(client)
                     .stepToReturn(Set.of())
                     .flatMap(topic -> Refusal.forNow("the keys of topic " + topic + " are returning")));
+            new KeyMoves(client).finish();
             save(status.with(State.DONE, "restarted " + status.steps().size() + " servers"));
         } catch (AdminException failure) {
             if (permit != null) {
@@ -301,15 +308,21 @@ public final class RollingRestart {
 
     /** The masters return the keys, so the next group can begin to leave meanwhile. */
     private void resumeWrites(Server server, Waiter retries) throws InterruptedException {
+        boolean hasKeys = server.role() != Server.Role.NAMESERVER && server.role() != Server.Role.SLAVE;
+        Runnable askForKeys = () -> {
+            if (hasKeys) {
+                var unused = new KeyMoves(client).stepToReturn(Set.of(server.group()));
+            }
+        };
         retries.until(() -> {
+            // The masters must know before the route changes that a command does it.
+            askForKeys.run();
             for (FenceAdmin.Fence fence : fencesOn(server)) {
                 if (fence.reason().equals(FENCE_REASON)) {
                     client.call(fence.nameServer(), new LiftFence(null, server.group(), null, null));
                 }
             }
-            if (server.role() != Server.Role.NAMESERVER && server.role() != Server.Role.SLAVE) {
-                var unused = new KeyMoves(client).stepToReturn(Set.of(server.group()));
-            }
+            askForKeys.run();
             return Optional.empty();
         });
     }

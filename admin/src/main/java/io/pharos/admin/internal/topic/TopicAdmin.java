@@ -49,8 +49,15 @@ public final class TopicAdmin {
     private static final int DEFAULT_QUEUES = 8;
 
     private final AdminClient client;
+    private final boolean waitsForKeys;
 
     public TopicAdmin(AdminClient client) {
+        this(client, true);
+    }
+
+    /** See {@link KeyMoves#KeyMoves(AdminClient, boolean)}. */
+    public TopicAdmin(AdminClient client, boolean waitsForKeys) {
+        this.waitsForKeys = waitsForKeys;
         this.client = client;
     }
 
@@ -135,7 +142,7 @@ public final class TopicAdmin {
         Survey<Map<String, TopicConfig>> tables = Survey.of(client, scope, broker -> broker.topicsFor(topic));
         tables.requireOneCluster();
         Map<BrokerClient, TopicConfig> elsewhere = holders(tables, topic);
-        KeyMoves moves = new KeyMoves(client);
+        KeyMoves moves = new KeyMoves(client, waitsForKeys);
         Set<String> joining = tables.value().keySet().stream()
                 .filter(broker -> !elsewhere.isEmpty() && !elsewhere.containsKey(broker))
                 .map(BrokerClient::name)
@@ -393,7 +400,7 @@ public final class TopicAdmin {
         Sharing shared = needsOperator
                 ? null
                 : Sharing.of(CatalogKind.TOPIC).about(topic).setting(change.fields());
-        return new KeyMoves(client).resizing(topic, queues, () -> update(found, topic, change, shared));
+        return new KeyMoves(client, waitsForKeys).resizing(topic, queues, () -> update(found, topic, change, shared));
     }
 
     /** Whether only a command may change a topic's queues. A broker group that catches up by itself moves no keys in order. */

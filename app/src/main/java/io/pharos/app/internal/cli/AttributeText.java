@@ -7,6 +7,7 @@ import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.message.TopicType;
+import io.pharos.protocol.internal.order.Gathering;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.internal.storage.ReserveTime;
@@ -38,6 +39,7 @@ public final class AttributeText {
     private static String valueOf(String name, String value) {
         return switch (name) {
             case "message.type", "cleanup.policy" -> value.toUpperCase(Locale.ROOT);
+            case Gathering.ATTRIBUTE -> value.toLowerCase(Locale.ROOT);
             case TopicType.ATTRIBUTE ->
                 Stream.of(TopicType.ORDINARY, TopicType.BATCHED)
                         .filter(value::equalsIgnoreCase)

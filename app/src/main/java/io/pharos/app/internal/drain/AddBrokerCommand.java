@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -93,7 +94,7 @@ public final class AddBrokerCommand extends CatchUpCommand {
                     + names(plan.disputedSettings()) + "; choose a value with 'pharos config set'");
         }
         KeyMoves moves = new KeyMoves(admin());
-        moves.preview(plan.preview().topics(), Set.of(broker));
+        moves.preview(plan.preview().topics(), Limits.of(Set.of(broker), Limits.UNLIMITED));
         List<String> unordered = moves.uncovered(plan.orderedTopics(), Set.of(broker));
         if (!unordered.isEmpty()) {
             output().notice("warning: keys of these ordered topics move to other queues, so newer messages can overtake"

@@ -18,8 +18,6 @@ import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.internal.Route;
 import io.pharos.client.message.Message;
-import io.pharos.protocol.broker.HeartBeat;
-import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
@@ -51,7 +49,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -348,7 +345,10 @@ class KeyMovesTest {
                 .contains("through the queues of one broker group");
         assertThat(status().previous().routeText()).isEqualTo("broker-b:5;broker-b:5");
 
-        Messages.send(brokers.get("broker-a"), "orders", "from the proxy", "__SHARDINGKEY=k");
+        cluster.ok("topic update orders --attribute order.gather=always");
+        BrokerClient proxy = BrokerClient.at(
+                cluster.newClient(), brokers.get("broker-a").ref().address());
+        Messages.send(proxy, "orders", "from the proxy", "__SHARDINGKEY=k");
         assertThat(cluster.expect(0, "topic update orders -q 6").err()).contains("through one queue");
         assertThat(status().previous().routeText()).isEqualTo("broker-a:1");
 
@@ -701,27 +701,6 @@ class KeyMovesTest {
                 }
             }
         }
-    }
-
-    @Test
-    void newMasterExpectsAnOldRouteWhileAnApacheProducerIsConnected() throws Exception {
-        start("-q 1");
-        Messages.send(brokers.get("broker-a"), "orders", "first");
-        cluster.stopBroker("broker-a");
-        startBroker("broker-a");
-
-        assertThat(placementsAfterHeartbeat("shop")).isEmpty();
-        assertThat(placementsAfterHeartbeat("CLIENT_INNER_PRODUCER")).isEmpty();
-        assertThat(placementsAfterHeartbeat("shop", "CLIENT_INNER_PRODUCER")).containsExactly(GetSlots.Placement.ROUTE);
-    }
-
-    private List<GetSlots.Placement> placementsAfterHeartbeat(String... producerGroups) {
-        BrokerClient broker = brokers.get("broker-a");
-        broker.call(HeartBeat.of(
-                new HeartBeatBody("client", new TreeSet<>(List.of(producerGroups)), new TreeMap<>(), 0, false)));
-        return broker.read(new GetSlots("orders"), GetSlots::decodeStatus)
-                .get(0)
-                .producers();
     }
 
     @Test

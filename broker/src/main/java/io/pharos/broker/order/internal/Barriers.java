@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -181,6 +182,13 @@ public final class Barriers {
                 reader,
                 (same, since) -> next.heldFrom().isEmpty() ? null : requireNonNullElse(since, clock.monotonicNanos()));
         return !next.heldFrom().entrySet().containsAll(before.heldFrom().entrySet());
+    }
+
+    /** A group that has finished a step's backlog on a broker that is down does not wait for what old routes may have added. */
+    void endLateWaits(String topic, long version, Predicate<String> isDown) {
+        verdicts.replaceAll((reader, verdict) -> reader.topic.equals(topic)
+                ? verdict.with(verdict.progress().withoutLateMessages(version, isDown))
+                : verdict);
     }
 
     private boolean isReleased(String topic, StuckKey key) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,13 @@ public final class CutTable implements EncodedComponent {
     Cut latest(String topic) {
         List<Cut> cuts = of(topic);
         return cuts.isEmpty() ? Cut.NONE : cuts.get(cuts.size() - 1);
+    }
+
+    /** The formulas that the moves of a topic have recorded. */
+    Set<GetSlots.Placement> formulasOf(String topic) {
+        return of(topic).stream()
+                .flatMap(cut -> Stream.ofNullable(cut.move().formulas()).flatMap(List::stream))
+                .collect(Collectors.toSet());
     }
 
     /** The version of the last move that had brought keys to a queue before an offset; 0 for none. It grows along a key's way. */

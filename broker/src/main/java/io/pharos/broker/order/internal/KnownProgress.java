@@ -58,6 +58,20 @@ record KnownProgress(String topic, String group, List<Report> reports, List<Stuc
         return new KnownProgress(topic, group, List.copyOf(latest.values()), List.copyOf(keys.values()));
     }
 
+    /** Counts the queues of some broker groups as finished up to the late cut of a version, if they are up to its cut. */
+    KnownProgress withoutLateMessages(long version, Predicate<String> brokers) {
+        Stream<Report> ended = reports.stream()
+                .filter(report -> brokers.test(report.broker))
+                .map(report -> new Report(
+                        report.broker,
+                        report.version,
+                        report.stages.stream()
+                                .map(stage -> stage == 2 * version ? stage + 1 : stage)
+                                .toList(),
+                        report.ownKeys));
+        return with(ended.toList(), Stream.empty(), key -> false);
+    }
+
     /** A reset reopens what was finished. The stuck keys wait on. */
     KnownProgress afterReset() {
         return new KnownProgress(topic, group, List.of(), stuck);

@@ -1,7 +1,10 @@
 package io.pharos.broker.order.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.pharos.protocol.internal.order.ExchangeSlots.Answer;
 import io.pharos.protocol.internal.order.GetSlots.Phase;
+import io.pharos.protocol.internal.order.LimitSlots.Intent;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.WantedSlots;
@@ -24,11 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state    event                                                 step
  * any      a peer has newer slots                                adopt them: CUT
- * CUT      each group that gives or gets keys has cut            record the ends of the queues: OPEN, or SETTLED if no producer follows routes
+ * CUT      each group that gives or gets keys has cut            record the ends of the queues: OPEN, or SETTLED if no late message is awaited
  * OPEN     each such group has opened                            publish the slots
- * OPEN     the old routes have expired                           record the late ends: SETTLED
+ * OPEN     the old routes have expired, or transactions ended    record the late ends: SETTLED
  * SETTLED  all peers have settled, this master leads, and the    begin the next step of {@link WantedSlots}: CUT
  *          keys have belonged elsewhere for 3 s, or a command asks
+ * SETTLED  the same, and sends need first slots or one formula   record them: CUT
  * any      some keys have been stranded for 10 s                 end the slots, so that the keys follow the route without order
  * </pre>
  */
@@ -40,6 +44,9 @@ final class MoveMachine {
 
     /** A waiting command renews its limits. They end before the route grace period, because a fence may end within that too. */
     static final Duration LIMIT_LIFETIME = Duration.ofSeconds(30);
+
+    /** Covers a command's change, during which it sends no request. It ends sooner with the command, or with the last step. */
+    static final Duration INTENT_LIFETIME = Duration.ofMinutes(3);
 
     /** A command of Pharos 1.3.0 takes the steps itself, and stops the writes only afterwards. */
     static final Duration EARLIER_COMMAND_TIME = Duration.ofMinutes(2);
@@ -55,6 +62,7 @@ final class MoveMachine {
     private long publishedNanos;
     private @Nullable Long askedNanos;
     private boolean unifies;
+    private Intent intent = Intent.NONE;
     private @Nullable Long pausedNanos;
     private @Nullable Long strandedNanos;
     private Map<String, Integer> wantedQueues = Map.of();
@@ -102,7 +110,7 @@ final class MoveMachine {
                     cut.phase() == Phase.CUT ? haveAllCut(cut, peers) : haveRoutesExpired(cut, routeLifetime, now);
             return mayAdvance ? Step.ADVANCE : Step.NONE;
         }
-        if (!cut.move().to().isFixed() || !leads(cut, peers) || isWithin(pausedNanos, EARLIER_COMMAND_TIME, now)) {
+        if (!leads(cut, peers) || isWithin(pausedNanos, EARLIER_COMMAND_TIME, now)) {
             return Step.NONE;
         }
         Set<String> owners = cut.move().to().owners();
@@ -161,6 +169,7 @@ final class MoveMachine {
         Limits before = limits(now);
         askedNanos = now;
         pausedNanos = null;
+        intent = requireNonNullElse(asked.intent(), Intent.CHANGE);
         unifies = asked.unifies();
         asked.queues().forEach((broker, queues) -> {
             if (queues == Limits.UNLIMITED) {
@@ -175,10 +184,10 @@ final class MoveMachine {
                                 now));
             }
         });
-        return !before.equals(limits(now));
+        return !before.queues().equals(limits(now).queues()) || before.unifies() != unifies;
     }
 
-    /** An earlier release's command has moved keys. */
+    /** A command has ended the slots, or has moved keys as in an earlier release. */
     synchronized void pause(long now) {
         pausedNanos = now;
     }
@@ -190,7 +199,8 @@ final class MoveMachine {
                         .collect(Collectors.toMap(Map.Entry::getKey, limit -> limit.getValue().queues)),
                 groupsWith(Limit::isLost),
                 unifies && isWithin(askedNanos, LIMIT_LIFETIME, now),
-                groupsWith(Limit::isPlanned));
+                groupsWith(Limit::isPlanned),
+                isWithin(askedNanos, INTENT_LIFETIME, now) ? intent : Intent.NONE);
     }
 
     private List<String> groupsWith(Predicate<Limit> selected) {
@@ -213,7 +223,13 @@ final class MoveMachine {
         }
         Optional<SlotMove> next = wanted.next(nowMillis);
         isPlanning = next.isPresent();
-        return isWithin(wantedNanos, PATIENCE, now) ? Optional.empty() : next;
+        if (next.isEmpty() || isWithin(wantedNanos, PATIENCE, now)) {
+            return wanted.record(nowMillis);
+        }
+        if (next.get().kind() == SlotMove.Kind.LAST_STEP) {
+            intent = Intent.NONE;
+        }
+        return next;
     }
 
     /** Whether to end the slots. */

@@ -42,7 +42,12 @@ public final class MovedIds implements EarlierSends {
 
     @Override
     public boolean mayExist(String topic, long windowMillis) {
-        SlotMove move = table.latest(topic).move();
+        List<Cut> cuts = table.of(topic);
+        int last = cuts.size() - 1;
+        while (last >= 0 && cuts.get(last).move().kind() == SlotMove.Kind.RECORD) {
+            last--;
+        }
+        SlotMove move = (last < 0 ? Cut.NONE : cuts.get(last)).move();
         boolean isCreation =
                 move.from().version() == 0 && move.to().unified() && !move.to().isFixed();
         // A version is the time of its move.

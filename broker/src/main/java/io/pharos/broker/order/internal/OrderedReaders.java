@@ -48,7 +48,7 @@ public record OrderedReaders(
         Set<String> read = hasNewGroup ? readWithoutOrder(byGroup.keySet()) : Set.of();
         Set<String> presumed = new TreeSet<>();
         topics.all().forEach((name, topic) -> {
-            boolean isMarked = topic.order() || "FIFO".equals(topic.attributes().get("message.type"));
+            boolean isMarked = isMarked(topic);
             if (LiteTopics.isParent(topic)
                     || (isMarked && !queues.table().of(name).isEmpty())) {
                 found.add(name);
@@ -66,6 +66,14 @@ public record OrderedReaders(
                 || topics.isSystem(name)
                 || !placesByKey(topics.find(name)));
         return new Demand(found, presumed, byGroup);
+    }
+
+    /** Whether a topic's own settings say that it is ordered. */
+    static boolean isMarked(@Nullable TopicConfig topic) {
+        return topic != null
+                && (topic.order()
+                        || "FIFO".equals(topic.attributes().get("message.type"))
+                        || LiteTopics.isParent(topic));
     }
 
     /**
@@ -122,7 +130,7 @@ public record OrderedReaders(
                 && hasHadMessages(topic);
     }
 
-    boolean hasHadMessages(String name) {
+    private boolean hasHadMessages(String name) {
         TopicConfig topic = topics.find(name);
         try {
             for (int id = 0; topic != null && id < topic.writeQueues(); id++) {
@@ -138,11 +146,6 @@ public record OrderedReaders(
 
     private static boolean placesByKey(@Nullable TopicConfig topic) {
         return topic != null && !Priorities.isPriorityTopic(topic);
-    }
-
-    boolean isLite(String name) {
-        TopicConfig topic = topics.find(name);
-        return topic != null && LiteTopics.isParent(topic);
     }
 
     boolean deduplicates(String name) {

@@ -12,11 +12,12 @@ import io.pharos.broker.pop.internal.UnfinishedKeys;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.ExchangeSlots.Progress;
 import io.pharos.protocol.internal.order.ExchangeSlots.StuckKey;
+import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.SlotMove;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -154,20 +155,25 @@ public final class ReaderProgress {
     }
 
     /** Updates the barriers of the groups that a request has named. */
-    void learn(ExchangeSlots request, Map<String, ExchangeSlots.Answer> peers) {
+    void learn(ExchangeSlots request, SlotPeers.Round round) {
         String topic = request.topic();
+        Cut cut = table.latest(topic);
+        if (cut.phase() == GetSlots.Phase.OPEN && cut.move().kind() != SlotMove.Kind.TRANSACTIONS) {
+            barriers.endLateWaits(topic, cut.version(), round::isDown);
+        }
         for (Progress own : report(request)) {
             String group = own.group();
             boolean hasKeys = readers.queues().hasOrderPerKey(group);
             List<KnownProgress.Report> reports = new ArrayList<>();
             List<StuckKey> stuck = new ArrayList<>(own.stuck());
             reports.add(reportOf(ownName, request.version(), own, hasKeys));
-            peers.forEach((broker, answer) -> answer.progress().stream()
-                    .filter(progress -> progress.group().equals(group))
-                    .forEach(progress -> {
-                        reports.add(reportOf(broker, answer.version(), progress, hasKeys));
-                        stuck.addAll(progress.stuck());
-                    }));
+            round.answers()
+                    .forEach((broker, answer) -> answer.progress().stream()
+                            .filter(progress -> progress.group().equals(group))
+                            .forEach(progress -> {
+                                reports.add(reportOf(broker, answer.version(), progress, hasKeys));
+                                stuck.addAll(progress.stuck());
+                            }));
             if (barriers.update(topic, group, reports, hasKeys ? stuck.stream() : Stream.empty())) {
                 keys.released(group, topic);
             }

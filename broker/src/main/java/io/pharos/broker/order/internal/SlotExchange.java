@@ -2,20 +2,16 @@ package io.pharos.broker.order.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.feature.internal.FeatureContext;
-import io.pharos.broker.role.internal.MasterService;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.ExchangeSlots.Answer;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.QueueOffer;
-import io.pharos.protocol.internal.order.RouteUse;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.order.WantedSlots;
-import io.pharos.protocol.route.Permission;
-import io.pharos.protocol.route.TopicConfig;
+import io.pharos.protocol.route.QueueData;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +24,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +49,7 @@ public final class SlotExchange {
     private final Executor worker;
     private final CutTable table;
     private final Barriers barriers;
-    private final IdleProducers idleProducers;
+    private final Offers offers;
     private final Map<String, Rounds> rounds = new ConcurrentHashMap<>();
 
     private final class Rounds {
@@ -72,6 +67,7 @@ public final class SlotExchange {
             SendGate gate,
             SlotPeers peers,
             ReaderProgress progress,
+            Offers offers,
             Executor worker) {
         this.context = context;
         this.log = log;
@@ -80,21 +76,13 @@ public final class SlotExchange {
         this.progress = progress;
         this.worker = worker;
         readers = progress.readers();
-        idleProducers = new IdleProducers(context, readers);
+        this.offers = offers;
         table = readers.queues().table();
         barriers = readers.queues().barriers();
     }
 
-    public MasterService masterService() {
-        return idleProducers;
-    }
-
     private long now() {
         return context.clock().monotonicNanos();
-    }
-
-    private Duration routeLifetime() {
-        return Duration.ofSeconds(context.config().get().get(BrokerKeys.PERMISSION_GRACE_SECONDS));
     }
 
     private Rounds roundsOf(String topic) {
@@ -108,6 +96,7 @@ public final class SlotExchange {
         Set<String> holding = barriers.topicsWithHeldKeys();
         Set<String> topics = new HashSet<>(table.topics());
         topics.addAll(gate.behind());
+        topics.addAll(gate.ordered());
         rounds.entrySet()
                 .removeIf(round -> !topics.contains(round.getKey())
                         && !round.getValue().isRunning.get()
@@ -126,31 +115,29 @@ public final class SlotExchange {
     private boolean isDue(String topic, Rounds own) {
         Cut cut = table.latest(topic);
         return gate.behind().contains(topic)
+                || gate.hasNewFormula(topic)
                 || cut != own.lastCut
-                || (cut.move().to().isFixed() && openQueues(topic) != own.lastQueues)
-                || own.machine.isDue(cut, routeLifetime(), now());
-    }
-
-    private int openQueues(String topic) {
-        TopicConfig config = readers.topics().find(topic);
-        return config != null
-                        && (config.permission() & context.config().permission().announced() & Permission.WRITE) != 0
-                ? Math.max(0, config.writeQueues())
-                : 0;
+                || (cut.move().to().isFixed() && offers.openQueues(topic) != own.lastQueues)
+                || own.machine.isDue(cut, offers.stepTime(topic), now());
     }
 
     private void start(String topic, Rounds own, Set<String> waiting, boolean isDue) {
         gate.behind().remove(topic);
         own.lastNanos = now();
         own.lastCut = table.latest(topic);
-        boolean hasChanged = own.lastQueues != openQueues(topic);
-        own.lastQueues = openQueues(topic);
+        boolean needsRecord = log.isMaster() && offers.needsRecord(topic);
+        // A round that a peer has caused does not cause another one there.
+        boolean hasChanged = (own.lastQueues != offers.openQueues(topic)
+                        && own.lastCut.move().to().isFixed())
+                || (needsRecord && (!isDue || gate.hasNewFormula(topic)));
+        own.lastQueues = offers.openQueues(topic);
         Set<String> groups = new HashSet<>(progress.groupsBehind(topic));
         Set<String> watched =
                 groups.stream().filter(Predicate.not(waiting::contains)).collect(Collectors.toSet());
         groups.addAll(waiting);
         barriers.forgetAllBut(topic, groups);
         if (!isDue
+                && !needsRecord
                 && groups.isEmpty()
                 && !(log.isMaster() && own.lastCut.move().to().isFixed())) {
             own.isRunning.set(false);
@@ -162,7 +149,7 @@ public final class SlotExchange {
                 .thenComposeAsync(
                         round -> {
                             own.responding = Set.copyOf(round.answers().keySet());
-                            progress.learn(request, round.answers());
+                            progress.learn(request, round);
                             return log.isMaster()
                                     ? advance(topic, own.machine, round)
                                             .thenCompose(done -> publish(topic, own.machine, round))
@@ -193,27 +180,33 @@ public final class SlotExchange {
         Slots slots = cut.move().to();
         boolean isRenamed =
                 slots.queuesUsedOn(cut.broker()) > 0 && !cut.broker().equals(peers.ownName());
-        boolean isStranded = isRenamed
-                || (slots.isFixed()
-                        && wanted(topic, slots, round, Set.of(), machine).isStranded());
+        WantedSlots wanted = wanted(topic, cut, round, Set.of(), machine);
+        boolean isShared = cut.phase() != GetSlots.Phase.CUT
+                && round.answers().values().stream().allMatch(answer -> answer.version() >= cut.version());
+        if (isShared && wanted.record(context.clock().wallMillis()).isEmpty()) {
+            gate.admit(topic);
+        }
+        boolean isStranded = isRenamed || (slots.isFixed() && wanted.isStranded());
         if (machine.givesUp(isStranded, now())) {
             LOG.warn("masters cannot move the slots, so keys follow the route without order topic=[{}]", topic);
             // Masters that cannot call each other arrive at the same version.
-            log.adopt(
-                    topic,
-                    new SlotMove(slots, Slots.of(Map.of(), slots.unified()).after(slots, 0), false, List.of()));
+            log.adopt(topic, new SlotMove(slots, slots.ended().after(slots, 0), false, List.of()));
             return CompletableFuture.completedFuture(null);
         }
-        MoveMachine.Step step = machine.stepFor(cut, round.answers(), routeLifetime(), now());
+        MoveMachine.Step step = machine.stepFor(cut, round.answers(), offers.stepTime(topic), now());
         if (step == MoveMachine.Step.ADVANCE) {
             log.advance(topic, cut);
         }
-        return step != MoveMachine.Step.PLAN
+        // Slots that a command has ended, as for the way back to Apache RocketMQ, return only after its fence.
+        boolean staysEnded = !slots.isFixed()
+                && cut.move().from().isFixed()
+                && round.route().queues().stream().anyMatch(queues -> !round.isWritable(queues.brokerName()));
+        return step != MoveMachine.Step.PLAN || staysEnded
                 ? CompletableFuture.completedFuture(null)
                 : peers.abandoned(topic, slots, round.route())
                         .thenAcceptAsync(
                                 abandoned -> machine.plan(
-                                                wanted(topic, slots, round, abandoned, machine),
+                                                wanted(topic, cut, round, abandoned, machine),
                                                 now(),
                                                 context.clock().wallMillis())
                                         .ifPresent(move -> log.begin(topic, move)),
@@ -221,13 +214,13 @@ public final class SlotExchange {
     }
 
     private WantedSlots wanted(
-            String topic, Slots slots, SlotPeers.Round round, Set<String> abandoned, MoveMachine machine) {
-        Map<String, QueueOffer> offers = new HashMap<>();
+            String topic, Cut cut, SlotPeers.Round round, Set<String> abandoned, MoveMachine machine) {
+        Map<String, QueueOffer> all = new HashMap<>(Map.of(peers.ownName(), offers.of(topic)));
         round.answers()
                 .forEach((broker, answer) ->
-                        offers.put(broker, requireNonNullElse(answer.offer(), QueueOffer.unknown(true))));
-        offers.put(peers.ownName(), offer(topic));
-        return new WantedSlots(slots, round.route(), offers, abandoned, machine.limits(now()));
+                        all.put(broker, requireNonNullElse(answer.offer(), QueueOffer.unknown(true))));
+        SlotMove.Kind last = cut.move().kindAt(context.clock().wallMillis());
+        return new WantedSlots(cut.move().to(), last, round.route(), all, abandoned, machine.limits(now()));
     }
 
     private CompletableFuture<Void> publish(String topic, MoveMachine machine, SlotPeers.Round round) {
@@ -241,26 +234,17 @@ public final class SlotExchange {
                 ? slots.owners().contains(peers.ownName())
                 : cut.move().from().isFixed();
         boolean isUnsettled = cut.phase() == GetSlots.Phase.OPEN;
-        return (isOwner || isUnsettled ? peers.publish(topic, slots) : CompletableFuture.completedFuture(null))
+        // A writable group that takes no part in moves, as Apache RocketMQ's, must stay in the route.
+        boolean hidesGroup = cut.phase() == GetSlots.Phase.SETTLED
+                && slots.isPlain()
+                && round.route().queues().stream()
+                        .map(QueueData::brokerName)
+                        .filter(name -> !slots.owners().contains(name) && !name.equals(peers.ownName()))
+                        .anyMatch(name ->
+                                round.isWritable(name) && !round.answers().containsKey(name));
+        Slots published = hidesGroup ? slots.ended() : cut.move().published();
+        return (isOwner || isUnsettled ? peers.publish(topic, published) : CompletableFuture.completedFuture(null))
                 .thenRun(() -> machine.published(cut, now()));
-    }
-
-    /** A move remembers that some producers follow routes, because they may be idle after a restart. */
-    QueueOffer offer(String topic) {
-        return new QueueOffer(
-                openQueues(topic),
-                gate.producersOf(topic).contains(GetSlots.Placement.ROUTE)
-                        || table.latest(topic).move().waitsForRoutes()
-                        || idleProducers.mayExist(topic),
-                routeUse(topic));
-    }
-
-    private @Nullable RouteUse routeUse(String topic) {
-        if (gate.usesQueuesOnly(topic)
-                || table.of(topic).stream().anyMatch(cut -> cut.move().routeUse() == RouteUse.QUEUES_ONLY)) {
-            return RouteUse.QUEUES_ONLY;
-        }
-        return idleProducers.mayExistOutsideJava(topic) ? null : RouteUse.ORDER_CONF;
     }
 
     /** The phase of the move to a version, as a command needs it. */
@@ -291,10 +275,10 @@ public final class SlotExchange {
         String topic = request.topic();
         Cut latest = table.latest(topic);
         gate.noteVersion(topic, request.version());
-        if (Boolean.TRUE.equals(request.hasChanged()) && latest.move().to().isFixed()) {
+        if (Boolean.TRUE.equals(request.hasChanged()) && readers.topics().find(topic) != null) {
             gate.behind().add(topic);
         }
-        return new Answer(latest.move(), latest.phase(), progress.report(request), offer(topic));
+        return new Answer(latest.move(), latest.phase(), progress.report(request), offers.of(topic));
     }
 
     /** Handles a command's request. Returns whether the limits are new. */
@@ -309,7 +293,8 @@ public final class SlotExchange {
 
     /** Handles a command's own move. */
     public void begin(String topic, SlotMove move) {
-        if (!move.participants().isEmpty()) {
+        if (!move.participants().isEmpty()
+                || (move.from().isFixed() && !move.to().isFixed())) {
             roundsOf(topic).machine.pause(now());
         }
         log.begin(topic, move);

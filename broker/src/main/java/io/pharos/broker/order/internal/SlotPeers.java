@@ -37,6 +37,14 @@ public record SlotPeers(ClusterClient cluster, String ownName) {
 
     /** {@code answers} are by broker group, and lack those that have failed. */
     record Round(TopicRoute route, Map<String, ExchangeSlots.Answer> answers) {
+        /** False if no name server has responded. */
+        boolean isDown(String broker) {
+            return !route.brokers().isEmpty()
+                    && route.brokers().stream()
+                            .noneMatch(group -> group.brokerName().equals(broker)
+                                    && group.addresses().containsKey(0L));
+        }
+
         boolean isWritable(String broker) {
             return route.queues().stream()
                     .anyMatch(queues -> queues.brokerName().equals(broker) && KeyLayout.writable(queues) > 0);

@@ -1,23 +1,21 @@
 package io.pharos.broker.order.internal;
 
+import static java.util.Objects.requireNonNull;
+
+import io.pharos.base.Clock;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.QueueOffer;
 import io.pharos.protocol.internal.order.SlotMove;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/**
- * Describes the slots and waits of topics for tools. Thread-safe; may read from disk.
- *
- * @param isLevelFree see {@link GetSlots.Status}
- */
+/** Describes the slots and waits of topics for tools. Thread-safe; may read from disk. */
 public record SlotReports(
-        OrderedReaders readers, SendGate gate, SlotExchange exchange, NameBarriers names, BooleanSupplier isLevelFree) {
+        OrderedReaders readers, SendGate gate, SlotExchange exchange, NameBarriers names, Offers offers, Clock clock) {
     public List<GetSlots.Status> report(GetSlots request) {
-        OrderedReaders.Demand demand = readers.demand(request.topic(), gate::getsKeys);
+        OrderedReaders.Demand demand = readers.demand(request.topic(), gate.topicsWithKeys()::contains);
         String named = request.topic();
         if (named != null) {
             // A tool that prepares a move needs to know the present peers.
@@ -37,12 +35,8 @@ public record SlotReports(
 
     private GetSlots.Status statusOf(String topic, boolean isReadInOrder, GetSlots.Readers groups) {
         SlotMove move = readers.queues().table().latest(topic).move();
-        QueueOffer offer = exchange.offer(topic);
-        Set<GetSlots.Placement> producers = new TreeSet<>(gate.producersOf(topic));
-        if (readers.isLite(topic)) {
-            // All producers place a name alike.
-            producers.remove(GetSlots.Placement.JUMP_HASH);
-        }
+        QueueOffer offer = offers.of(topic);
+        Set<GetSlots.Placement> producers = new TreeSet<>(gate.trafficOf(topic).formulas);
         if (offer.hasRoutedProducers()) {
             producers.add(GetSlots.Placement.ROUTE);
         }
@@ -59,6 +53,7 @@ public record SlotReports(
                         .toList(),
                 move.from(),
                 offer,
-                isLevelFree.getAsBoolean());
+                requireNonNull(offer.senders()).isLevelFree(),
+                move.kindAt(clock.wallMillis()));
     }
 }

@@ -32,6 +32,10 @@ final class Verdict implements HeldKeys {
         this.responding = responding;
     }
 
+    Verdict with(KnownProgress other) {
+        return new Verdict(table, other, responding);
+    }
+
     KnownProgress progress() {
         return progress;
     }

@@ -7,6 +7,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.message.TopicType;
+import io.pharos.protocol.internal.order.Gathering;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
@@ -21,12 +22,14 @@ public final class TopicAttributes {
     /** The entry of the runtime info that lists the attributes of features, separated by commas. Absent without any. */
     public static final String RUNTIME_KEY = "pharosTopicAttributes";
 
-    /** The attributes and values that this broker implements. Source: Apache RocketMQ's {@code TopicAttributes}. */
+    /** The attributes and values that this broker implements. Source, except for gathering: Apache RocketMQ's {@code TopicAttributes}. */
     private static final Map<String, Set<String>> ATTRIBUTES = Map.of(
             "message.type",
             Set.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED"),
             "cleanup.policy",
             Set.of("DELETE"),
+            Gathering.ATTRIBUTE,
+            Set.of("auto", "always", "never"),
             TopicType.ATTRIBUTE,
             Set.of(TopicType.ORDINARY, TopicType.BATCHED));
 

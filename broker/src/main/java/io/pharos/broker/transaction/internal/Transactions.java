@@ -25,6 +25,7 @@ import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
 import io.pharos.store.internal.queue.Cutoff;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -127,6 +128,17 @@ public final class Transactions {
     /** The number of a topic's open transactions. */
     public long openIn(String topic) {
         return openLimit.usedBy(topic);
+    }
+
+    /** The age of a topic's oldest open transaction; zero if it has none. */
+    public Duration oldestAge(String topic) {
+        List<OpenTransaction> oldest = openIn(topic) == 0
+                ? List.of()
+                : table.select(open -> open.half.topic().equals(topic), 0, 1);
+        return oldest.isEmpty()
+                ? Duration.ZERO
+                : Duration.ofMillis(Math.max(
+                        1, context.clock.wallMillis() - oldest.get(0).half.storeMillis()));
     }
 
     TransactionSettings settings() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.broker.order.internal.MoveMachine.Step;
 import io.pharos.protocol.internal.order.ExchangeSlots.Answer;
 import io.pharos.protocol.internal.order.GetSlots.Phase;
+import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.QueueOffer;
 import io.pharos.protocol.internal.order.SlotMove;
@@ -50,8 +51,11 @@ class MoveMachineTest {
                 null,
                 null);
         Map<String, QueueOffer> offers =
-                Map.of("a", new QueueOffer(1, false, null), "b", new QueueOffer(queuesOfB, false, null));
-        return machine.plan(new WantedSlots(AFTER, route, offers, Set.of(), machine.limits(now)), now, 0)
+                Map.of("a", new QueueOffer(1, false, null, null), "b", new QueueOffer(queuesOfB, false, null, null));
+        return machine.plan(
+                        new WantedSlots(AFTER, SlotMove.Kind.DIRECT, route, offers, Set.of(), machine.limits(now)),
+                        now,
+                        0)
                 .map(move -> move.to().routeText());
     }
 
@@ -73,7 +77,7 @@ class MoveMachineTest {
 
     @Test
     void onlyTheFirstAbleMasterPlansAndOnlyOnceAllHaveSettled() {
-        assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, new QueueOffer(1, false, null)), ROUTES, 0))
+        assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, new QueueOffer(1, false, null, null)), ROUTES, 0))
                 .isEqualTo(Step.NONE);
         assertThat(machine.stepFor(SETTLED, peer(Phase.OPEN, null), ROUTES, 0)).isEqualTo(Step.NONE);
         assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, null), ROUTES, 0))
@@ -98,17 +102,31 @@ class MoveMachineTest {
     void limitOfAShortFenceHasEndedBeforeTheSecondStep() {
         machine.ask(Limits.of(Set.of("b"), 0), 0);
 
-        assertThat(machine.limits(Duration.ofSeconds(35).toNanos())).isEqualTo(Limits.NONE);
+        assertThat(machine.limits(Duration.ofSeconds(35).toNanos()).queues()).isEmpty();
     }
 
     @Test
     void limitActsAtOnceAndEndsWithItsCommandOrItsQueues() {
         machine.ask(Limits.of(Set.of("b"), 0), 0);
         assertThat(plan(1, 0)).contains("a:1");
-        assertThat(machine.limits(MoveMachine.LIMIT_LIFETIME.toNanos())).isEqualTo(Limits.NONE);
+        assertThat(machine.limits(MoveMachine.LIMIT_LIFETIME.toNanos()).queues())
+                .isEmpty();
 
         machine.ask(Limits.of(Set.of("b"), 0), 0);
         plan(0, 0);
+        assertThat(machine.limits(0).queues()).isEmpty();
+    }
+
+    @Test
+    void commandCountsUntilItEndsOrHasBeenSilentForLong() {
+        long lifetime = MoveMachine.INTENT_LIFETIME.toNanos();
+        assertThat(machine.limits(0)).isEqualTo(Limits.NONE);
+
+        machine.ask(Limits.of(Set.of("b"), Limits.UNLIMITED), 0);
+        assertThat(machine.limits(lifetime - 1).intent()).isEqualTo(LimitSlots.Intent.CHANGE);
+        assertThat(machine.limits(lifetime)).isEqualTo(Limits.NONE);
+
+        machine.ask(Limits.NONE, 0);
         assertThat(machine.limits(0)).isEqualTo(Limits.NONE);
     }
 

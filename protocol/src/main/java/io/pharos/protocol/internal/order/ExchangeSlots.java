@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param version the sender's; a broker that has an older one asks its peers
  * @param groups separated by commas
  * @param watched those of the groups whose readers do not wait at the moment, in the same form
- * @param hasChanged whether the sender has opened or closed queues since its last request
+ * @param hasChanged whether the sender has opened or closed queues since its last request, or needs its formulas recorded
  */
 public record ExchangeSlots(
         String topic,

@@ -7,7 +7,6 @@ import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
     public enum Placement {
         REMAINDER,
         JUMP_HASH,
-        /** By itself from its cached route, or in a transaction. Its message may enter the old queue after a move. */
+        /** By itself from its cached route. Its message may enter the old queue after a move. */
         ROUTE
     }
 
@@ -46,6 +45,7 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
      * @param producers the kinds that have sent since the broker's start
      * @param previous the slots before the latest move; null from Pharos 1.3.0, as is the offer
      * @param isLevelFree whether slots cannot block a return to an earlier release, because their level is in use or the store is newer
+     * @param kind that of the latest move; null from Pharos 1.3.0 and 1.4.0
      */
     public record Status(
             String topic,
@@ -59,26 +59,8 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
             List<Wait> waits,
             @Nullable Slots previous,
             @Nullable QueueOffer offer,
-            boolean isLevelFree) {
-        /** This status without a presumption of order that the groups which have started anywhere disprove. */
-        public Status given(Set<Long> started) {
-            return readers.expected.isEmpty() || !started.containsAll(readers.expected)
-                    ? this
-                    : new Status(
-                            topic,
-                            slots,
-                            phase,
-                            false,
-                            readers,
-                            deduplicates,
-                            peers,
-                            producers,
-                            waits,
-                            previous,
-                            offer,
-                            isLevelFree);
-        }
-    }
+            boolean isLevelFree,
+            SlotMove.@Nullable Kind kind) {}
 
     /**
      * Consumer groups that ask for order. The caller may have no right to their names, so it gets hashes.

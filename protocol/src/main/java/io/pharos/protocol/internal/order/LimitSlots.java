@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * LIMIT_SLOTS (31296): tells a master which queues of a topic are about to close, so that the masters move the keys away first.
@@ -22,6 +23,15 @@ import java.util.stream.Collectors;
 public record LimitSlots(String topic, String limits) implements HeaderRequest {
     public static final RequestSpec<LimitSlots> SPEC = HeaderMapper.spec(31_296, "LIMIT_SLOTS", LimitSlots.class);
 
+    /** What a command is doing. Keys begin to gather only for a command. */
+    public enum Intent {
+        NONE,
+        CHANGE,
+
+        /** The group that leaves will return. */
+        RESTART
+    }
+
     /**
      * What a command asks of the placement.
      *
@@ -29,20 +39,26 @@ public record LimitSlots(String topic, String limits) implements HeaderRequest {
      * @param lost the groups whose keys move without order if they do not respond
      * @param unifies whether all producers are to use one formula
      * @param planned the groups that are in no hurry to lose their keys, so that a {@link Detour} may lead through them
+     * @param intent null from a command of Pharos 1.4.0, which means a change
      */
-    public record Limits(Map<String, Integer> queues, List<String> lost, boolean unifies, List<String> planned) {
-        public static final Limits NONE = new Limits(Map.of(), List.of(), false);
+    public record Limits(
+            Map<String, Integer> queues,
+            List<String> lost,
+            boolean unifies,
+            List<String> planned,
+            @Nullable Intent intent) {
+        public static final Limits NONE = new Limits(Map.of(), List.of(), false, List.of(), Intent.NONE);
 
         /** Ends an earlier limit. */
         public static final int UNLIMITED = Integer.MAX_VALUE;
 
         public Limits(Map<String, Integer> queues, List<String> lost, boolean unifies) {
-            this(queues, lost, unifies, List.of());
+            this(queues, lost, unifies, List.of(), Intent.CHANGE);
         }
 
         /** No keys for a group that is drained or restarted. */
-        public static Limits plannedLeave(String broker) {
-            return new Limits(Map.of(broker, 0), List.of(), false, List.of(broker));
+        public static Limits plannedLeave(String broker, Intent intent) {
+            return new Limits(Map.of(broker, 0), List.of(), false, List.of(broker), intent);
         }
 
         /** The same number of queues for some groups. */

@@ -1,5 +1,6 @@
 package io.pharos.protocol.internal.order;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,15 +9,40 @@ import org.jspecify.annotations.Nullable;
  * @param queues those that its settings open for writes, whether or not its disk has room; negative if it does not say
  * @param hasRoutedProducers see {@link GetSlots.Placement#ROUTE}
  * @param routeUse of those producers; null if it does not know
+ * @param senders null from Pharos 1.3.0 and 1.4.0
  */
 public record QueueOffer(
-        int queues, boolean hasRoutedProducers, @Nullable RouteUse routeUse) {
+        int queues,
+        boolean hasRoutedProducers,
+        @Nullable RouteUse routeUse,
+        @Nullable Senders senders) {
+    /**
+     * The producers of the topic.
+     *
+     * @param formulas those of the sends that have named their key
+     * @param hasTransactions whether such a send may commit into its old queue after a move
+     * @param needsRecord whether they need first slots, or the slots do not record their formulas yet
+     * @param isLevelFree see {@link GetSlots.Status}
+     */
+    public record Senders(
+            List<GetSlots.Placement> formulas,
+            Gathering gathering,
+            boolean hasTransactions,
+            boolean needsRecord,
+            boolean isLevelFree,
+            boolean servesGrpc) {}
+
     /** Stands in for a master of Pharos 1.3.0, which finishes a move, but begins none. */
     public static QueueOffer unknown(boolean hasRoutedProducers) {
-        return new QueueOffer(-1, hasRoutedProducers, null);
+        return new QueueOffer(-1, hasRoutedProducers, null, null);
     }
 
     public boolean isKnown() {
         return queues >= 0;
+    }
+
+    /** An earlier release gathers for any number of processes. */
+    Gathering gathering() {
+        return senders != null ? senders.gathering : hasRoutedProducers ? Gathering.ONE_PROCESS : Gathering.NO_PROCESS;
     }
 }

@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.order;
 
 import io.pharos.protocol.internal.order.Slots.Place;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -10,18 +11,59 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change of a topic's slots. Immutable. Its JSON form is stored.
  *
- * @param waitsForRoutes whether some producers choose queues from a cached route, and so use the old slots for a while
- * @param lost the broker groups that were removed by force, for whose messages nothing waits
+ * @param waitsForRoutes whether groups also wait for the messages that enter the old queues late, by an old route or by a commit
+ * @param lost the broker groups that were removed by force, for whose messages nothing waits; {@link ReleaseSlots#ALL} for all
  * @param routeUse {@code ORDER_CONF} in a step of a {@link Detour}, {@code QUEUES_ONLY} if a producer has ruled that out, or else null
+ * @param kind null from Pharos 1.3.0 and 1.4.0
+ * @param formulas those of the sends that have named their key, for a master that has restarted since; may be null
  */
 public record SlotMove(
         Slots from,
         Slots to,
         boolean waitsForRoutes,
         List<String> lost,
-        @Nullable RouteUse routeUse) {
+        @Nullable RouteUse routeUse,
+        @Nullable Kind kind,
+        @Nullable List<GetSlots.Placement> formulas) {
+    /** Covers an upgrade between two steps. */
+    private static final Duration EARLIER_STEP_TIME = Duration.ofMinutes(10);
+
+    /** The reason for a move. The names are stored. */
+    public enum Kind {
+        /** First slots, or a new formula. No key moves. */
+        RECORD,
+
+        /** The keys go where they belong, and groups wait only for their backlog. */
+        DIRECT,
+
+        /** A step that lasts until the earlier transactions have ended. */
+        TRANSACTIONS,
+
+        /** The keys gather for a route grace period, and further steps follow. */
+        STEP,
+
+        LAST_STEP,
+
+        /** The slots of a group that restarts stay with the others until the writable queues change. */
+        PARKED
+    }
+
+    /** A move that a command records. */
     public SlotMove(Slots from, Slots to, boolean waitsForRoutes, List<String> lost) {
-        this(from, to, waitsForRoutes, lost, null);
+        this(from, to, waitsForRoutes, lost, null, null, null);
+    }
+
+    /** An earlier release does not record whether a step is the last one. */
+    public Kind kindAt(long nowMillis) {
+        boolean mayGoOn = !to.isPlain()
+                || (nowMillis - to.version() < EARLIER_STEP_TIME.toMillis()
+                        && !participants().isEmpty());
+        return kind != null ? kind : waitsForRoutes && mayGoOn ? Kind.STEP : Kind.DIRECT;
+    }
+
+    /** The slots to which the route is limited. Producers that follow it take no part in a step for transactions. */
+    public Slots published() {
+        return kind == Kind.TRANSACTIONS && gathers() ? to.ended() : to;
     }
 
     private boolean isDetour() {

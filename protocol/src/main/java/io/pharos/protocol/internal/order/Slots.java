@@ -73,6 +73,11 @@ public record Slots(long version, boolean unified, List<Run> runs, Map<String, I
         return new Slots(Math.max(previous.version + 1, nowMillis), unified, runs, queues);
     }
 
+    /** This version without slots, so that keys follow the route. */
+    public Slots ended() {
+        return new Slots(version, unified, List.of(), Map.of());
+    }
+
     /** The queue of each slot. */
     public List<Place> places() {
         return runs.stream()

@@ -1,6 +1,11 @@
 package io.pharos.protocol.internal.order;
 
+import io.pharos.protocol.internal.order.GetSlots.Placement;
+import io.pharos.protocol.internal.order.LimitSlots.Intent;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
+import io.pharos.protocol.internal.order.QueueOffer.Senders;
+import io.pharos.protocol.internal.order.SlotMove.Kind;
+import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
@@ -20,11 +25,17 @@ import java.util.stream.Stream;
  * Where the keys of a topic belong, and the next step there. A pure function of the topic's queues, permissions and fences, and of
  * the roster. The leading master takes that step, and a command computes the same to know what it waits for.
  *
+ * @param last the kind of the move that has led to the current slots
  * @param offers of the masters that respond, by broker group
  * @param abandoned the groups that are fenced for the topic, or are no longer members; see {@link #needsAbandoned}
  */
 public record WantedSlots(
-        Slots current, TopicRoute route, Map<String, QueueOffer> offers, Set<String> abandoned, Limits limits) {
+        Slots current,
+        Kind last,
+        TopicRoute route,
+        Map<String, QueueOffer> offers,
+        Set<String> abandoned,
+        Limits limits) {
     /** Whether the result depends on the fences and the roster, because a route does not say why it has no writable queue of a group. */
     public static boolean needsAbandoned(Slots current, TopicRoute route) {
         return current.owners().stream().anyMatch(owner -> routed(route, owner) == 0);
@@ -108,7 +119,8 @@ public record WantedSlots(
     private Optional<Slots> target() {
         Map<String, Integer> queues = queues();
         long count = queues.values().stream().mapToLong(Integer::longValue).sum();
-        return !current.isFixed() || count == 0 || count > Slots.MAX_SLOTS
+        boolean isParked = last == Kind.PARKED && queues.equals(current.queues()) && !limits.unifies();
+        return !current.isFixed() || count == 0 || count > Slots.MAX_SLOTS || isParked || differInGrpc()
                 ? Optional.empty()
                 : Optional.of(Slots.of(queues, current.unified() || limits.unifies()))
                         .filter(target -> target.unified() != current.unified()
@@ -124,27 +136,115 @@ public record WantedSlots(
                         .toList();
     }
 
-    public boolean waitsForRoutes() {
+    private Stream<Senders> senders() {
+        return offers.values().stream().flatMap(offer -> Stream.ofNullable(offer.senders()));
+    }
+
+    private List<Placement> formulas() {
+        return senders()
+                .flatMap(own -> own.formulas().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** gRPC producers leave out the groups that do not serve gRPC, so one list of slots would not fit all producers. */
+    private boolean differInGrpc() {
+        return offers.entrySet().stream()
+                        .filter(offer -> routed(route, offer.getKey()) > 0)
+                        .flatMap(offer -> Stream.ofNullable(offer.getValue().senders()))
+                        .map(Senders::servesGrpc)
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    public boolean hasRoutedProducers() {
         return offers.values().stream().anyMatch(QueueOffer::hasRoutedProducers);
+    }
+
+    public Gathering gathering() {
+        return offers.values().stream()
+                .map(QueueOffer::gathering)
+                .max(Comparator.naturalOrder())
+                .orElse(Gathering.UNKNOWN);
+    }
+
+    /** Whether a move keeps the order for producers that follow routes. It cannot in an outage, because they leave a group that is down. */
+    public boolean gathers() {
+        boolean isRight = gathering() == Gathering.ONE_PROCESS || gathering() == Gathering.ALWAYS;
+        return (last == Kind.STEP || last == Kind.PARKED || (isRight && limits.intent() != Intent.NONE))
+                && current.owners().stream().allMatch(this::takesPart);
+    }
+
+    /** Whether a send may have named its key, so that groups wait for its earlier messages. */
+    public boolean mayHaveNamedKeys() {
+        return !formulas().isEmpty() || !hasRoutedProducers() || senders().count() < offers.size();
+    }
+
+    /**
+     * Gives the sends that name their key first slots where their keys are, and records their formulas. Two formulas become one.
+     * Empty if that is done, or if a master cannot take part.
+     */
+    public Optional<SlotMove> record(long nowMillis) {
+        Map<String, Integer> queues = current.isFixed() ? current.queues() : new KeyLayout().update(route, 0);
+        if (senders().noneMatch(Senders::needsRecord)
+                || senders().filter(Senders::isLevelFree).count() < offers.size()
+                || !offers.keySet().containsAll(queues.keySet())
+                || queues.isEmpty()
+                || queues.values().stream().mapToLong(Integer::longValue).sum() > Slots.MAX_SLOTS
+                || route.orderTopicConf() != null
+                || last == Kind.STEP
+                || differInGrpc()) {
+            return Optional.empty();
+        }
+        List<Slots.Run> runs = (current.isFixed() ? current : Slots.of(queues, false)).runs();
+        boolean unifies = !current.unified() && formulas().size() > 1;
+        return Optional.of(new SlotMove(
+                unifies ? new Slots(current.version(), false, runs, queues) : current,
+                new Slots(0, current.unified() || unifies, runs, queues).after(current, nowMillis),
+                false,
+                List.of(),
+                null,
+                unifies ? Kind.DIRECT : Kind.RECORD,
+                formulas()));
     }
 
     /** Empty if the keys are where they belong, or as near to that as they can get without the {@link #awaited} groups. */
     public Optional<SlotMove> next(long nowMillis) {
-        List<String> lost = current.owners().stream().filter(this::isLost).toList();
-        boolean waits = waitsForRoutes() && !onlyFollowsAnOutage(lost);
-        Optional<Slots> detour = target().filter(target -> waits && awaited().isEmpty() && mayPublishOrderConf())
-                .flatMap(target -> new Detour(target, hubs()).stepFrom(current));
+        return target().flatMap(target -> stepTo(target, nowMillis))
+                .filter(move -> move.participants().stream().allMatch(name -> takesPart(name) || isLost(name)));
+    }
+
+    private Optional<SlotMove> stepTo(Slots target, long nowMillis) {
+        if (gathers() && !target.routeText().equals(current.routeText())) {
+            boolean parks =
+                    limits.intent() == Intent.RESTART && !target.owners().containsAll(current.owners());
+            Optional<Slots> listed = !mayPublishOrderConf()
+                    ? Optional.empty()
+                    : parks ? confined() : new Detour(target, hubs()).stepFrom(current);
+            Slots to = listed.orElseGet(() -> throughOneQueue(target));
+            Kind kind = to.equals(target) ? Kind.LAST_STEP : parks && listed.isPresent() ? Kind.PARKED : Kind.STEP;
+            return Optional.of(move(to, kind, listed.isPresent(), nowMillis));
+        }
+        boolean waits = senders().anyMatch(Senders::hasTransactions);
+        return (awaited().isEmpty() ? Optional.of(waits ? throughOneQueue(target) : target) : confined())
+                .map(to -> move(to, waits ? Kind.TRANSACTIONS : Kind.DIRECT, false, nowMillis));
+    }
+
+    private SlotMove move(Slots to, Kind kind, boolean isDetour, long nowMillis) {
+        List<String> lost = kind == Kind.DIRECT && !mayHaveNamedKeys()
+                ? List.of(ReleaseSlots.ALL)
+                : current.owners().stream().filter(this::isLost).toList();
         boolean isRuledOut = offers.values().stream().anyMatch(offer -> offer.routeUse() == RouteUse.QUEUES_ONLY);
-        RouteUse use = detour.isPresent() ? RouteUse.ORDER_CONF : isRuledOut ? RouteUse.QUEUES_ONLY : null;
-        return detour.or(() -> target().flatMap(target ->
-                        awaited().isEmpty() ? Optional.of(waits ? stepTo(target) : target) : confined()))
-                .map(to -> new SlotMove(origin(), to.after(current, nowMillis), waits, lost, use))
-                .filter(move -> move.participants().stream().allMatch(name -> takesPart(name) || lost.contains(name)));
+        RouteUse use = isDetour ? RouteUse.ORDER_CONF : isRuledOut ? RouteUse.QUEUES_ONLY : null;
+        return new SlotMove(origin(), to.after(current, nowMillis), kind != Kind.DIRECT, lost, use, kind, formulas());
     }
 
     /** Whether each producer would use the slots of a {@link Detour} as they are. One that stays in its zone gets other ones. */
     public boolean mayPublishOrderConf() {
-        return offers.values().stream().allMatch(offer -> offer.routeUse() == RouteUse.ORDER_CONF)
+        return hasRoutedProducers()
+                && offers.values().stream().allMatch(offer -> offer.routeUse() == RouteUse.ORDER_CONF)
                 && route.brokers().stream().map(BrokerData::zoneName).distinct().count() == 1;
     }
 
@@ -158,22 +258,11 @@ public record WantedSlots(
         return hubs;
     }
 
-    /** The producers that follow routes left the lost groups when those went down, so such a move changes nothing for them. */
-    private boolean onlyFollowsAnOutage(List<String> lost) {
-        Map<String, Integer> wanted = queues();
-        return !lost.isEmpty()
-                && current.isPlain()
-                && brokers()
-                        .filter(broker -> !lost.contains(broker))
-                        .allMatch(broker -> current.queuesUsedOn(broker) == routed(route, broker))
-                && brokers().allMatch(broker -> wanted.getOrDefault(broker, 0) == routed(route, broker));
-    }
-
     /**
-     * While old routes are in use, a queue gets old and new messages mixed, so two queues that exchange keys would wait for each
+     * While late messages arrive, a queue gets old and new messages mixed, so two queues that exchange keys would wait for each
      * other for ever. Without a detour, the keys therefore gather in one queue first. That works whatever formula a producer has.
      */
-    private Slots stepTo(Slots target) {
+    private Slots throughOneQueue(Slots target) {
         List<Slots.Place> before = current.places();
         List<Slots.Place> after = target.places();
         if (before.size() == 1 || after.size() == 1 || before.equals(after)) {
@@ -205,16 +294,17 @@ public record WantedSlots(
         return new Slots(current.version(), current.unified(), current.runs(), used);
     }
 
-    /** Whether the sends of some keys fail although other queues are writable, and the masters cannot call each other to move them. */
+    /** Whether the sends of some keys fail although other queues are writable, and the masters cannot call each other to move them. Also if no slots fit all producers. */
     public boolean isStranded() {
         List<String> live = brokers()
                 .filter(broker ->
                         hasMaster(route, broker) && !route.reservedQueues().containsKey(broker))
                 .toList();
-        return live.stream().anyMatch(broker -> routed(route, broker) < current.queuesUsedOn(broker))
-                && live.stream().anyMatch(broker -> routed(route, broker) > 0)
-                && live.stream()
-                        .filter(broker -> routed(route, broker) > 0 || current.queuesUsedOn(broker) > 0)
-                        .anyMatch(broker -> !offers.containsKey(broker));
+        return differInGrpc()
+                || (live.stream().anyMatch(broker -> routed(route, broker) < current.queuesUsedOn(broker))
+                        && live.stream().anyMatch(broker -> routed(route, broker) > 0)
+                        && live.stream()
+                                .filter(broker -> routed(route, broker) > 0 || current.queuesUsedOn(broker) > 0)
+                                .anyMatch(broker -> !offers.containsKey(broker)));
     }
 }

@@ -2,13 +2,17 @@ package io.pharos.protocol.internal.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.frame.Language;
+import io.pharos.protocol.internal.order.GetSlots.Placement;
+import io.pharos.protocol.internal.order.LimitSlots.Intent;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
+import io.pharos.protocol.internal.order.QueueOffer.Senders;
+import io.pharos.protocol.internal.order.SlotMove.Kind;
 import io.pharos.protocol.internal.order.Slots.Place;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicRoute;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,13 +24,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class WantedSlotsTest {
+    private static final Limits COMMAND = Limits.of(Set.of(), 0);
+
     private final Map<String, Integer> routed = new TreeMap<>(Map.of("a", 4, "b", 4, "c", 4));
     private final Map<String, Integer> open = new TreeMap<>(routed);
     private final Set<String> abandoned = new HashSet<>();
     private Slots slots = Slots.of(routed, true).after(Slots.NONE, 1);
-    private Limits limits = Limits.NONE;
+    private Limits limits = COMMAND;
+    private Kind last = Kind.DIRECT;
+    private Gathering gathering = Gathering.ONE_PROCESS;
+    private List<Placement> formulas = List.of(Placement.REMAINDER);
+    private boolean hasTransactions;
+    private boolean needsRecord;
+    private String withoutGrpc = "";
     private boolean hasRoutedProducers;
     private RouteUse routeUse = RouteUse.QUEUES_ONLY;
     private boolean hasZones;
@@ -40,18 +54,36 @@ class WantedSlotsTest {
             queues.add(new QueueData(name, 8, count, Permission.READ | (count > 0 ? Permission.WRITE : 0), 0));
         });
         Map<String, QueueOffer> offers = new HashMap<>();
-        open.forEach((name, count) -> offers.put(name, new QueueOffer(count, hasRoutedProducers, routeUse)));
-        return new WantedSlots(slots, new TopicRoute(brokers, queues, Map.of(), null, null), offers, abandoned, limits);
+        open.forEach((name, count) -> offers.put(
+                name,
+                new QueueOffer(
+                        count,
+                        hasRoutedProducers,
+                        routeUse,
+                        new Senders(
+                                formulas,
+                                hasRoutedProducers ? gathering : Gathering.NO_PROCESS,
+                                hasTransactions,
+                                needsRecord,
+                                true,
+                                !name.equals(withoutGrpc)))));
+        return new WantedSlots(
+                slots, last, new TopicRoute(brokers, queues, Map.of(), null, null), offers, abandoned, limits);
     }
 
     private List<SlotMove> moves() {
         List<SlotMove> moves = new ArrayList<>();
         for (Optional<SlotMove> next = wanted().next(0); next.isPresent(); next = wanted().next(0)) {
             moves.add(next.get());
-            slots = next.get().to();
+            take(next.get());
             assertThat(moves).hasSizeLessThanOrEqualTo(routeUse == RouteUse.ORDER_CONF ? 3 : 2);
         }
         return moves;
+    }
+
+    private void take(SlotMove move) {
+        slots = move.to();
+        last = move.kind();
     }
 
     private List<String> steps() {
@@ -83,10 +115,10 @@ class WantedSlotsTest {
     void keysOfJavaProducersPassThroughTheGroupThatJoinsOrIsDrained() {
         hasRoutedProducers = true;
         routeUse = RouteUse.ORDER_CONF;
-        limits = Limits.plannedLeave("c");
+        limits = Limits.plannedLeave("c", Intent.CHANGE);
         assertThat(steps()).containsExactly("a:1;c:3;c:4;c:4", "a:4;b:4");
 
-        limits = Limits.NONE;
+        limits = COMMAND;
         assertThat(steps()).containsExactly("a:1;c:3;c:4;c:4", "a:4;b:4;c:4");
     }
 
@@ -105,23 +137,126 @@ class WantedSlotsTest {
     void keysGatherInOneQueueIfAProducerMayReadTheRouteDifferently() {
         hasRoutedProducers = true;
         routeUse = null;
-        limits = Limits.plannedLeave("c");
+        limits = Limits.plannedLeave("c", Intent.CHANGE);
         assertThat(steps()).containsExactly("a:1", "a:4;b:4");
 
         routeUse = RouteUse.ORDER_CONF;
         hasZones = true;
-        limits = Limits.NONE;
+        limits = COMMAND;
         assertThat(steps()).containsExactly("a:1", "a:4;b:4;c:4");
     }
 
+    @ParameterizedTest
+    @EnumSource(Gathering.class)
+    void commandGathersOnlyForOneProcessOrADeclaration(Gathering known) {
+        hasRoutedProducers = true;
+        gathering = known;
+        set("d", 4);
+
+        assertThat(steps()).hasSize(known == Gathering.ONE_PROCESS || known == Gathering.ALWAYS ? 2 : 1);
+    }
+
     @Test
-    void onlyAJavaSendWithoutAKeyShowsThatItsProducerReadsOrderConf() {
-        assertThat(RouteUse.ofSend(Language.JAVA, "KEYS\u0001k\u0002")).isEqualTo(RouteUse.ORDER_CONF);
-        assertThat(List.of(
-                        RouteUse.ofSend(Language.GO, ""),
-                        RouteUse.ofSend(Language.JAVA, "__SHARDINGKEY\u0001k\u0002"),
-                        RouteUse.ofSend(Language.JAVA, "__LITE_TOPIC\u0001k\u0002")))
-                .containsOnly(RouteUse.QUEUES_ONLY);
+    void mastersBeginNoGatheringButFinishOne() {
+        hasRoutedProducers = true;
+        set("d", 4);
+        take(wanted().next(0).orElseThrow());
+        limits = Limits.NONE;
+        assertThat(moves()).singleElement().extracting(SlotMove::kind).isEqualTo(Kind.LAST_STEP);
+
+        gathering = Gathering.ALWAYS;
+        set("a", 0);
+
+        assertThat(moves()).singleElement().extracting(SlotMove::waitsForRoutes).isEqualTo(false);
+    }
+
+    @Test
+    void stepOfAnEarlierReleaseIsFinished() {
+        Slots gathered = Slots.of(Map.of("a", 1), true).after(slots, 1_000);
+        SlotMove step = new SlotMove(slots, gathered, true, List.of());
+        long later = Duration.ofHours(1).toMillis();
+
+        assertThat(step.kindAt(60_000)).isEqualTo(Kind.STEP);
+        assertThat(step.kindAt(later)).isEqualTo(Kind.DIRECT);
+        assertThat(new SlotMove(slots, Slots.parse("5 true a:3;b:1;a:1"), true, List.of()).kindAt(later))
+                .isEqualTo(Kind.STEP);
+    }
+
+    @Test
+    void groupsWaitOnlyIfASendHasNamedItsKey() {
+        hasRoutedProducers = true;
+        gathering = Gathering.SEVERAL_PROCESSES;
+        set("a", 0);
+        assertThat(wanted().next(0).orElseThrow().lost()).isEmpty();
+
+        formulas = List.of();
+
+        assertThat(wanted().next(0).orElseThrow().lost()).containsExactly(ReleaseSlots.ALL);
+    }
+
+    @Test
+    void restartMovesWholeSlotsThereAndBack() {
+        hasRoutedProducers = true;
+        routeUse = RouteUse.ORDER_CONF;
+        limits = Limits.plannedLeave("a", Intent.RESTART);
+        List<SlotMove> away = moves();
+        assertThat(away).singleElement().satisfies(WantedSlotsTest::checkDetour);
+        assertThat(slots.routeText()).isEqualTo("b:2;c:2;b:4;c:4");
+
+        limits = Limits.NONE;
+        kill("a");
+        assertThat(steps()).isEmpty();
+
+        set("a", 4);
+        assertThat(moves()).singleElement().satisfies(WantedSlotsTest::checkDetour);
+        assertThat(slots.routeText()).isEqualTo("a:4;b:4;c:4");
+    }
+
+    @Test
+    void transactionsPassThroughOneQueueThatNoRouteShows() {
+        hasTransactions = true;
+        set("d", 4);
+
+        assertThat(moves())
+                .allMatch(move -> move.kind() == Kind.TRANSACTIONS && move.waitsForRoutes())
+                .extracting(move -> move.published().routeText())
+                .containsExactly("", "a:4;b:4;c:4;d:4");
+    }
+
+    @Test
+    void firstSlotsMoveNoKeyUnlessThereAreTwoFormulas() {
+        slots = Slots.NONE;
+        assertThat(wanted().record(9)).isEmpty();
+
+        needsRecord = true;
+        SlotMove first = wanted().record(9).orElseThrow();
+        assertThat(first.to().producerText()).isEqualTo("9 false a:4;b:4;c:4");
+        assertThat(first.participants()).isEmpty();
+
+        formulas = List.of(Placement.REMAINDER, Placement.JUMP_HASH);
+        SlotMove unifying = wanted().record(9).orElseThrow();
+        assertThat(unifying.to().producerText()).isEqualTo("9 true a:4;b:4;c:4");
+        assertThat(unifying.sourcesOf(new Place("a", 0))).hasSize(11);
+    }
+
+    @Test
+    void firstSlotsNeedEachMasterWithKeys() {
+        slots = Slots.NONE;
+        needsRecord = true;
+        open.remove("c");
+
+        assertThat(wanted().record(9)).isEmpty();
+    }
+
+    @Test
+    void groupWithoutGrpcGetsNoSlotsAndEndsThem() {
+        set("d", 4);
+        withoutGrpc = "d";
+        needsRecord = true;
+
+        assertThat(steps()).isEmpty();
+        assertThat(wanted().record(9)).isEmpty();
+        assertThat(wanted().isStranded()).isTrue();
     }
 
     @Test
@@ -131,12 +266,12 @@ class WantedSlotsTest {
         routeUse = RouteUse.ORDER_CONF;
         for (int change = 0; change < 500; change++) {
             set(String.valueOf((char) ('a' + random.nextInt(4))), 1 + random.nextInt(8));
-            limits = Limits.plannedLeave(String.valueOf((char) ('a' + random.nextInt(6))));
+            limits = Limits.plannedLeave(String.valueOf((char) ('a' + random.nextInt(6))), Intent.CHANGE);
             if (random.nextBoolean()) {
                 // The next change interrupts this move.
                 wanted().next(0).ifPresent(move -> {
                     checkDetour(move);
-                    slots = move.to();
+                    take(move);
                 });
             } else {
                 moves().forEach(WantedSlotsTest::checkDetour);
@@ -264,7 +399,7 @@ class WantedSlotsTest {
     }
 
     @Test
-    void keysDoNotGatherAfterAnOutageUnlessTheOtherQueuesChangeToo() {
+    void keysDoNotGatherInAnOutage() {
         hasRoutedProducers = true;
         routed.remove("c");
         open.remove("c");
@@ -274,8 +409,5 @@ class WantedSlotsTest {
             assertThat(move.to().routeText()).isEqualTo("a:4;b:4");
             assertThat(move.waitsForRoutes()).isFalse();
         });
-
-        set("b", 8);
-        assertThat(steps()).containsExactly("a:1", "a:4;b:8");
     }
 }

@@ -13,6 +13,7 @@ import io.pharos.broker.order.internal.CutLog;
 import io.pharos.broker.order.internal.CutTable;
 import io.pharos.broker.order.internal.MovedIds;
 import io.pharos.broker.order.internal.NameBarriers;
+import io.pharos.broker.order.internal.Offers;
 import io.pharos.broker.order.internal.OrderedReaders;
 import io.pharos.broker.order.internal.ProgressFile;
 import io.pharos.broker.order.internal.ReaderProgress;
@@ -27,6 +28,7 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Resource;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Reply;
@@ -59,6 +61,7 @@ public final class OrderFeature implements Feature {
     private final LongPolls polls;
     private final SendGate gate;
     private final CutLog log;
+    private final Offers offers;
     private final SlotExchange exchange;
     private final LiteProgress lite;
     private final NameBarriers names;
@@ -69,7 +72,12 @@ public final class OrderFeature implements Feature {
 
     /** The other features that moves depend on. */
     public record Peers(
-            ClusterClient cluster, StoreIdentity store, LongPolls polls, LiteProgress lite, UnfinishedKeys keys) {}
+            ClusterClient cluster,
+            StoreIdentity store,
+            LongPolls polls,
+            LiteProgress lite,
+            UnfinishedKeys keys,
+            TransactionsFeature transactions) {}
 
     /** {@code worker} waits for the disk and the replicas. */
     public OrderFeature(
@@ -82,23 +90,29 @@ public final class OrderFeature implements Feature {
         identity = others.store;
         CutTable table = readers.queues().table();
         String ownName = context.config().get().get(BrokerKeys.BROKER_NAME);
-        gate = new SendGate(table, readers.topics()::find);
+        gate = new SendGate(table, readers.topics()::find, context.clock());
         log = new CutLog(context, storage, table, gate);
         SlotPeers peers = new SlotPeers(others.cluster, ownName);
         names = new NameBarriers(table, peers, context.clock());
         ids = new MovedIds(table, peers, context.clock());
         ReaderProgress progress = new ReaderProgress(readers, others.keys, ownName, context.clock());
-        exchange = new SlotExchange(context, log, gate, peers, progress, worker);
         file = new ProgressFile(
                 context.config().get().configFolder().resolve("moveProgress"),
                 readers.queues().barriers());
-        reports = new SlotReports(readers, gate, exchange, names, () -> usesSlots() || file.isNewStore());
+        offers = new Offers(
+                context,
+                readers,
+                gate,
+                () -> usesSlots() || (file.isNewStore() && supportsSlots()),
+                others.transactions::oldestAge);
+        exchange = new SlotExchange(context, log, gate, peers, progress, offers, worker);
+        reports = new SlotReports(readers, gate, exchange, names, offers, context.clock());
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.state(readers.queues().table());
-        broker.masterService(exchange.masterService());
+        broker.masterService(offers);
         broker.extend(NameOrder.class, names);
         broker.extend(EarlierSends.class, ids);
         broker.requests(RequestDescriptor.replica(GetLiteBacklog.SPEC, Action.GET))
@@ -155,6 +169,7 @@ public final class OrderFeature implements Feature {
             file.storeCreated();
         }
         var unused = context.background().every(SAVE_PERIOD, file::save);
+        unused = context.background().every(SAVE_PERIOD, offers::refresh);
     }
 
     private void tick() {
@@ -164,7 +179,6 @@ public final class OrderFeature implements Feature {
     }
 
     private void forgetDeletedTopics() {
-        gate.forgetDeletedTopics();
         readers.queues().poppedInOrder().removeIf(topic -> readers.topics().find(topic) == null);
     }
 
@@ -202,9 +216,11 @@ public final class OrderFeature implements Feature {
 
     /** With a replica that is too old for slots, commands treat the group like one of an earlier release. */
     private List<GetSlots.Status> report(GetSlots request) {
-        return usesSlots() || storage.state().level().isSupported(Slots.FEATURE_LEVEL)
-                ? reports.report(request)
-                : List.of();
+        return usesSlots() || supportsSlots() ? reports.report(request) : List.of();
+    }
+
+    private boolean supportsSlots() {
+        return storage.state().level().isSupported(Slots.FEATURE_LEVEL);
     }
 
     private boolean usesSlots() {

@@ -222,6 +222,11 @@ public final class TransactionsFeature implements Feature {
         return transactions.isUndecided(physicalOffset);
     }
 
+    /** The age of a topic's oldest open transaction; zero if it has none. */
+    public Duration oldestAge(String topic) {
+        return transactions.oldestAge(topic);
+    }
+
     /** Whether a half message is known to be rolled back. May read from the disk. */
     public boolean isRolledBack(MessageRecord half) {
         return transactions.isRolledBack(half);

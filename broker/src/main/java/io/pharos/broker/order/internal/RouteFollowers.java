@@ -1,0 +1,90 @@
+package io.pharos.broker.order.internal;
+
+import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Language;
+import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.remoting.Connection;
+import io.pharos.remoting.Exchange;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The processes that may choose the queues of one topic's keys from a cached route. Times are monotonic nanoseconds. Thread-safe. */
+final class RouteFollowers {
+    /** Apache RocketMQ's proxy picks one of {@code rocketmqMQClientNum} connections for each send. */
+    private static final int CONNECTIONS_PER_PROXY = 6;
+
+    private static final int MAX_CONNECTIONS = 16;
+
+    /** True for a connection on which Apache RocketMQ's proxy sends for gRPC producers. */
+    private final Map<Connection, Boolean> connections = new ConcurrentHashMap<>();
+
+    private volatile @Nullable Connection uncounted;
+
+    volatile boolean hasSent;
+
+    /** See {@link io.pharos.protocol.internal.order.RouteUse#QUEUES_ONLY}. */
+    volatile boolean usesQueuesOnly;
+
+    /** Notes a send that has chosen its own queue. */
+    void add(SendMessage send, Exchange exchange) {
+        if (connections.containsKey(exchange.connection())) {
+            return;
+        }
+        Command command = exchange.command();
+        String properties = send.properties();
+        boolean isProxy = send.producerGroup().equals(send.topic()) && properties.contains("__BORNHOST");
+        boolean showsItsKeys = isProxy || isPharosClient(send, command);
+        if (send.producerGroup().startsWith("PHAROS_")
+                || (showsItsKeys
+                        && !properties.contains(PopMode.ORDERING_KEY)
+                        && !properties.contains(LiteTopics.PROPERTY))) {
+            return;
+        }
+        hasSent = true;
+        if (isProxy || command.language() != Language.JAVA || properties.contains(PopMode.ORDERING_KEY)) {
+            usesQueuesOnly = true;
+        }
+        if (connections.size() < MAX_CONNECTIONS) {
+            connections.put(exchange.connection(), isProxy);
+        } else {
+            uncounted = exchange.connection();
+        }
+    }
+
+    /** Each release of it has the version and the defaults of Apache RocketMQ's client 5.5.0, but only that names the broker. */
+    private static boolean isPharosClient(SendMessage send, Command command) {
+        return command.language() == Language.JAVA
+                && command.version() == Command.VERSION
+                && send.defaultTopicQueues() == 4
+                && command.ext().get("n") == null
+                && command.ext().get("bname") == null;
+    }
+
+    /** Forgets the connections that are closed, and have been silent since a time. */
+    void forgetClosedBefore(long nanos) {
+        connections.keySet().removeIf(connection -> hasEnded(connection, nanos));
+        Connection last = uncounted;
+        if (last != null && hasEnded(last, nanos)) {
+            uncounted = null;
+        }
+    }
+
+    private static boolean hasEnded(Connection connection, long nanos) {
+        return !connection.isOpen() && connection.heardNanos() - nanos < 0;
+    }
+
+    /** Each connection counts as a process, except that those of one proxy count once. */
+    boolean areSeveral() {
+        return uncounted != null
+                || connections.size() > CONNECTIONS_PER_PROXY
+                || connections.entrySet().stream()
+                                .map(each -> each.getValue() ? each.getKey().host() : each.getKey())
+                                .collect(Collectors.toSet())
+                                .size()
+                        > 1;
+    }
+}
