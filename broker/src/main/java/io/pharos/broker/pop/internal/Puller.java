@@ -24,7 +24,7 @@ final class Puller {
     /** Clients commit every 5 s, and for the first time after 10 s, also when a full buffer keeps them from pulling. */
     private static final long SILENCE_NANOS = Duration.ofSeconds(12).toNanos();
 
-    /** A consumer that finishes none of its messages for this long does not process them. */
+    /** A polling consumer that has finished no message after this time only prefetches. */
     private static final long STALL_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The last commits of a client that shuts down are one-way, and can arrive after it has unregistered. */
@@ -51,7 +51,12 @@ final class Puller {
 
     private long askedNanos;
     private long claimedUntilNanos;
-    private long progressNanos;
+
+    /** When it received the oldest of its unfinished messages. */
+    private long receivedNanos;
+
+    /** Whether it is known to process what it receives: it has a listener, or has finished a message. */
+    private boolean isWorking;
 
     /** It has finished the messages before the first offset, and has received those before the second. */
     private long finishedTo;
@@ -91,6 +96,7 @@ final class Puller {
         if (caller.clientId() != null) {
             clientId = caller.clientId();
             memberNanos = nowNanos;
+            isWorking |= caller.kind() == Caller.Kind.PUSH;
         }
         if (!isAdmitted) {
             loseQueue();
@@ -132,7 +138,7 @@ final class Puller {
         if (from < to) {
             if (!hasUnfinished() || from < finishedTo) {
                 finishedTo = from;
-                progressNanos = nowNanos;
+                receivedNanos = nowNanos;
             }
             deliveredTo = to;
             lastPull = to;
@@ -153,8 +159,8 @@ final class Puller {
     void committed(long offset, long nowNanos) {
         boolean advances = offset > finishedTo;
         if (advances) {
+            isWorking |= hasUnfinished();
             finishedTo = offset;
-            progressNanos = nowNanos;
         }
         if ((advances || hasUnfinished()) && nowNanos + SILENCE_NANOS - claimedUntilNanos > 0) {
             claimedUntilNanos = nowNanos + SILENCE_NANOS;
@@ -167,7 +173,7 @@ final class Puller {
         return finishedTo < deliveredTo;
     }
 
-    /** Whether pops must leave the queue to it. */
+    /** Whether pops must leave the queue to it. One long job holds back its commits, so they need not advance. */
     boolean claims(GroupQueue queue, PullOwners owners, long nowNanos) {
         if (state == State.NEW || state == State.WAITING) {
             return false;
@@ -178,7 +184,8 @@ final class Puller {
         if (!hasUnfinished()) {
             return isActive && isMember;
         }
-        return (isActive && nowNanos - memberNanos < LAST_COMMIT_NANOS && nowNanos - progressNanos < STALL_NANOS)
+        boolean mayBeWorking = isWorking || nowNanos - receivedNanos < STALL_NANOS;
+        return (isActive && nowNanos - memberNanos < LAST_COMMIT_NANOS && mayBeWorking)
                 || (clientId != null
                         && owners.holdsLock(queue.group(), new QueueName(queue.topic(), queue.queueId()), clientId));
     }

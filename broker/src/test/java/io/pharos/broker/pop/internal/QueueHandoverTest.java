@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group reads a queue by pull or by pop, never by both at once. Pops have an invisible time of 10 s. */
@@ -178,6 +179,24 @@ class QueueHandoverTest {
         send("b");
 
         assertThat(poll.join().code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({PUSH + ", 0", PUSH + ", 1", LITE_PULL + ", 1"})
+    void consumerKeepsItsQueueDuringALongJob(String type, long finished) {
+        Consumer working = pulls.join(type);
+        send("abc");
+        working.pull(32);
+        CompletableFuture<Popped> waiting = pop(32, LONG_POLL_MILLIS);
+        for (int commits = 0; commits < 20; commits++) {
+            working.commit(finished);
+            pulls.pass(5);
+        }
+        assertThat(waiting).isNotDone();
+
+        // It has given the queue up, so it commits there no more.
+        pulls.pass(9);
+        assertThat(idsOf(waiting.getNow(Popped.NOTHING))).contains("0/2");
     }
 
     @Test
