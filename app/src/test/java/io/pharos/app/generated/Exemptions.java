@@ -57,7 +57,7 @@ final class Exemptions {
             entry("Members, rebalances and queue locks", """
                     GET_CONSUMER_LIST_BY_GROUP NOTIFY_CONSUMER_IDS_CHANGED LOCK_BATCH_MQ UNLOCK_BATCH_MQ
                     GET_CONSUMER_CONNECTION_LIST GET_ALL_PRODUCER_INFO QUERY_ASSIGNMENT GET_STALLS
-                    SET_MESSAGE_REQUEST_MODE GET_ALL_MESSAGE_REQUEST_MODE LIST_GROUP_LAGS GET_LOSSES
+                    SET_MESSAGE_REQUEST_MODE GET_ALL_MESSAGE_REQUEST_MODE LIST_GROUP_LAGS GET_LOSSES GET_QUEUE_HOLDERS
                     """),
             entry("Filters", "CHECK_CLIENT_CONFIG"),
             entry("Discarded transactions", "RESUME_CHECK_HALF_MESSAGE"),

@@ -38,6 +38,7 @@ import io.pharos.protocol.internal.group.GetActivity;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetLosses;
+import io.pharos.protocol.internal.group.GetQueueHolders;
 import io.pharos.protocol.internal.group.GetResentLetters;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.ListGroupLags;
@@ -237,6 +238,7 @@ public final class BrokerRequests {
             RecordDeclaration.SPEC,
             GetStalls.SPEC,
             GetLosses.SPEC,
+            GetQueueHolders.SPEC,
             GetLanes.SPEC,
             CheckGroupDeletion.SPEC,
             GetSlots.SPEC,

@@ -9,10 +9,14 @@ import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.GetLanes;
+import io.pharos.protocol.internal.group.GetQueueHolders;
+import io.pharos.protocol.internal.group.GetQueueHolders.Held;
 import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Adds to a group's queues the age of the oldest unconsumed message, and why a queue is stuck. */
+/** Adds to a group's queues the age of the oldest unconsumed message, their holders, and why a queue is stuck. */
 public final class QueueAges {
     /** Each age costs one pull, so only the queues with the most lag get one. */
     private static final int MAX_PULLS = 256;
@@ -32,6 +36,8 @@ public final class QueueAges {
      *
      * @param ageMillis by the clock of this host; null without lag, or if the message could not be read
      * @param stuck the broker's finding about this queue; null if it has none
+     * @param readBy {@code pull} or {@code pop}; null if no consumer holds the queue, or the broker does not say
+     * @param holders the client ids or addresses of some of the consumers that hold it
      */
     public record Queue(
             String topic,
@@ -41,7 +47,9 @@ public final class QueueAges {
             long maxOffset,
             long lag,
             @Nullable Long ageMillis,
-            @Nullable String stuck) {}
+            @Nullable String stuck,
+            @Nullable String readBy,
+            List<String> holders) {}
 
     /** A {@link Group} whose queues have ages. */
     public record AgedGroup(
@@ -108,17 +116,45 @@ public final class QueueAges {
                         queue ->
                                 Optional.ofNullable(brokers.get(queue.broker())).flatMap(broker -> age(broker, queue)))
                 .value();
+        Map<List<?>, Held> held = holders(client, group, brokers);
         return group.queues().stream()
-                .map(queue -> new Queue(
-                        queue.topic(),
-                        queue.broker(),
-                        queue.queueId(),
-                        queue.offset(),
-                        queue.maxOffset(),
-                        queue.lag(),
-                        ages.getOrDefault(queue, Optional.empty()).orElse(null),
-                        finding(group, queue)))
+                .map(queue -> {
+                    Held holder = held.get(List.of(queue.broker(), queue.topic(), queue.queueId()));
+                    return new Queue(
+                            queue.topic(),
+                            queue.broker(),
+                            queue.queueId(),
+                            queue.offset(),
+                            queue.maxOffset(),
+                            queue.lag(),
+                            ages.getOrDefault(queue, Optional.empty()).orElse(null),
+                            finding(group, queue),
+                            holder == null ? null : holder.byPop() ? "pop" : "pull",
+                            holder == null ? List.of() : holder.consumers());
+                })
                 .toList();
+    }
+
+    /** By broker, topic and queue id. */
+    private static Map<List<?>, Held> holders(AdminClient client, Group group, Map<String, BrokerClient> brokers) {
+        List<BrokerClient> used = group.queues().stream()
+                .map(QueueLag::broker)
+                .distinct()
+                .flatMap(name -> Stream.ofNullable(brokers.get(name)))
+                .toList();
+        Map<List<?>, Held> held = new HashMap<>();
+        client.gather(
+                        used,
+                        broker -> client.find(
+                                        broker.ref().address(),
+                                        new GetQueueHolders(group.name()),
+                                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                                        GetQueueHolders::decodeHeld)
+                                .orElse(List.of()))
+                .value()
+                .forEach((broker, queues) -> queues.forEach(
+                        queue -> held.put(List.of(broker.name(), queue.topic(), queue.queueId()), queue)));
+        return held;
     }
 
     private static Optional<Long> age(BrokerClient broker, QueueLag queue) {

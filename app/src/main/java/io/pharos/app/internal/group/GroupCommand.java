@@ -157,7 +157,7 @@ public final class GroupCommand extends CommandGroup {
                 out.line("");
                 out.table(members);
             }
-            Table queues = new Table("TOPIC", "BROKER", "QUEUE", "OFFSET", "MAX-OFFSET", "LAG", "AGE");
+            Table queues = new Table("TOPIC", "BROKER", "QUEUE", "OFFSET", "MAX-OFFSET", "LAG", "AGE", "HOLDER");
             group.queues()
                     .forEach(queue -> queues.row(
                             queue.topic(),
@@ -166,13 +166,22 @@ public final class GroupCommand extends CommandGroup {
                             queue.offset(),
                             queue.maxOffset(),
                             queue.lag(),
-                            queue.ageMillis() == null ? null : Times.format(queue.ageMillis() / 1000)));
+                            queue.ageMillis() == null ? null : Times.format(queue.ageMillis() / 1000),
+                            holderOf(queue)));
             out.line("");
             out.table(queues);
             if (!group.blockedKeys().isEmpty()) {
                 out.line("");
                 out.table(tableOf(group.blockedKeys()));
             }
+        }
+
+        private static @Nullable String holderOf(QueueAges.Queue queue) {
+            List<String> holders = queue.holders();
+            return holders.isEmpty()
+                    ? null
+                    : queue.readBy() + ": " + String.join(", ", holders.subList(0, Math.min(2, holders.size())))
+                            + (holders.size() > 2 ? ", ..." : "");
         }
 
         private static Table tableOf(List<GroupKeys.Key> keys) {

@@ -1,6 +1,7 @@
 package io.pharos.broker.client.internal;
 
 import io.pharos.store.QueueName;
+import java.util.OptionalLong;
 
 /** What the registry of clients knows about the consumers that pull a queue. Thread-safe; never blocks. */
 public interface PullOwners {
@@ -9,6 +10,11 @@ public interface PullOwners {
 
     default boolean isMember(String group, long connectionId) {
         return false;
+    }
+
+    /** Since when a member has had its subscriptions, by the wall clock; empty for a connection that is no member. */
+    default OptionalLong subscribedMillis(String group, long connectionId) {
+        return OptionalLong.empty();
     }
 
     /** Whether a client has a queue's lock, which can outlast its membership. */

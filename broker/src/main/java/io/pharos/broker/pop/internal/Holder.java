@@ -29,7 +29,12 @@ public record Holder(String id, Kind kind, KeyRuns runs, Connection connection) 
         /** Pharos's listener. It renews its messages and reports each failure, so its silence means that it is frozen or lost. */
         LISTENER,
         /** The same, after it has waited for its other calls. Its loss is a failure too. */
-        ISOLATED
+        ISOLATED;
+
+        /** Whether the application calls a receive itself, and has no listener. */
+        boolean isReceiver() {
+            return this == POLLING || this == FORWARDED || this == STATELESS;
+        }
     }
 
     /** A consumer that names no id. */

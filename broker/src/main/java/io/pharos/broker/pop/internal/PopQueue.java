@@ -397,6 +397,21 @@ final class PopQueue {
                 .findFirst();
     }
 
+    /** Whether no message is invisible, or about to become so. */
+    synchronized boolean isIdle(long nowMillis) {
+        return pendingDeliveries == 0
+                && pendingExtensions == 0
+                && lowestLease(nowMillis).isEmpty();
+    }
+
+    /** The holders of the invisible messages, including those that wait for a retry. */
+    synchronized Set<Integer> holders(long nowMillis) {
+        return leases.stream()
+                .filter(lease -> !lease.isExpired(nowMillis))
+                .map(lease -> leases.holderOf(lease.offset()))
+                .collect(Collectors.toSet());
+    }
+
     /** The leased offsets from one to before another. */
     synchronized Map<Long, List<Long>> leasedByPopTime(long from, long to) {
         return leases.stream()

@@ -216,8 +216,10 @@ public final class PopService implements MasterService {
                 null,
                 request.ordered(),
                 request.attemptId());
-        return poll(pop, 0, PopFilter.ALL, true, Holder.polling(consumer), allowed, client)
-                .thenApply(found -> found.remaining() > 0);
+        PopClient named = client.get();
+        Holder holder =
+                named == null ? Holder.polling(consumer) : new Holder(named.id(), Holder.Kind.POLLING, consumer);
+        return poll(pop, 0, PopFilter.ALL, true, holder, allowed, client).thenApply(found -> found.remaining() > 0);
     }
 
     private CompletableFuture<Popped> poll(
@@ -299,6 +301,7 @@ public final class PopService implements MasterService {
     CompletableFuture<Void> addAck(GroupQueue key, List<Long> offsets, long popTime) {
         checkMaster();
         broadcasts.heard(key.instance());
+        handover().acknowledged(key);
         return receipts.acknowledge(key, offsets, popTime);
     }
 

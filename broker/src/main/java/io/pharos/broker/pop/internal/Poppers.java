@@ -5,18 +5,20 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.base.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers that pop each topic on a master, so that pulls can wait for them. Its times follow the wall clock, as invisible
- * times do. Thread-safe.
+ * The consumers that pop each topic on a master, so that pulls can wait for them, and whether an application pulled it before
+ * them. Its times follow the wall clock, as invisible times do. Thread-safe.
  */
 final class Poppers {
     /** A running consumer sends its next pop within this time. */
@@ -28,11 +30,19 @@ final class Poppers {
     /** The invisible time that is assumed for the consumers of the previous master. */
     private static final long INHERITED_MILLIS = Duration.ofMinutes(1).toMillis();
 
+    /** An application that pulls is back within this time after a restart. */
+    private static final long RESTART_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    /** A receiver that has taken a queue during such a restart, and then stays silent for this long, has probably gone. */
+    private static final long SILENCE_MILLIS = Duration.ofSeconds(10).toMillis();
+
+    private static final String INHERITED = "(a consumer of the previous master)";
     private static final int ALL_QUEUES = -1;
 
     private final Clock clock;
     private final BooleanSupplier hasRoom;
     private final Map<GroupTopic, Topic> topics = new ConcurrentHashMap<>();
+    private final Map<GroupTopic, Period> pulled = new ConcurrentHashMap<>();
     private final AtomicInteger size = new AtomicInteger();
 
     Poppers(Clock clock, BooleanSupplier hasRoom) {
@@ -40,14 +50,30 @@ final class Poppers {
         this.hasRoom = hasRoom;
     }
 
-    private record Key(String consumerId, int queueId) {}
+    private record Key(String consumerId, int queueId, boolean isNotification) {
+        boolean asksFor(GroupQueue queue) {
+            return queueId == ALL_QUEUES || queueId == queue.queueId();
+        }
+    }
+
+    /** The time in which an application has pulled a topic, apart from its restarts. */
+    private record Period(long firstMillis, long lastMillis) {}
 
     /** Its lock guards its consumers. */
     private static final class Topic {
         final Map<Key, Popper> poppers = new HashMap<>();
 
+        /** When the pops began. */
+        final long sinceMillis;
+
         /** When any consumer last changed an invisible time. */
         volatile long renewedMillis;
+
+        volatile long acknowledgedMillis;
+
+        Topic(long sinceMillis) {
+            this.sinceMillis = sinceMillis;
+        }
     }
 
     private static final class Popper {
@@ -75,6 +101,14 @@ final class Poppers {
                     && !mayBeWorking(nowMillis, 0);
         }
 
+        /** A listener runs until it has a result, but a loop that receives may have ended. */
+        boolean isSilentReceiver(long nowMillis, long heardMillis) {
+            return holder != null
+                    && holder.kind().isReceiver()
+                    && openPolls == 0
+                    && Math.abs(nowMillis - Math.max(lastPollMillis, heardMillis)) >= SILENCE_MILLIS;
+        }
+
         /** A longer invisible time than that of its pops, without a renewal, is taken for the delay of a retry. */
         boolean mayBeWorking(long nowMillis, long renewedMillis) {
             if (lostMillis == null && holder != null && !holder.isConnected()) {
@@ -86,7 +120,7 @@ final class Poppers {
     }
 
     int size() {
-        return size.get();
+        return size.get() + pulled.size();
     }
 
     /**
@@ -99,10 +133,11 @@ final class Poppers {
                 poll.holder().id(),
                 readsAllQueues
                         ? ALL_QUEUES
-                        : Math.max(ALL_QUEUES, poll.request().queueId()));
+                        : Math.max(ALL_QUEUES, poll.request().queueId()),
+                poll.notifyOnly());
         AtomicReference<CompletableFuture<Popped>> result = new AtomicReference<>(poll.result());
         topics.compute(key, (same, known) -> {
-            Topic topic = known == null ? new Topic() : known;
+            Topic topic = known == null ? new Topic(clock.wallMillis()) : known;
             synchronized (topic) {
                 Popper popper = findOrAdd(topic, id);
                 if (popper != null) {
@@ -142,9 +177,9 @@ final class Poppers {
 
     /** A new master has found leases in a topic, and does not know their holders. */
     void inherit(GroupTopic key) {
-        Topic topic = topics.computeIfAbsent(key, absent -> new Topic());
+        Topic topic = topics.computeIfAbsent(key, absent -> new Topic(clock.wallMillis()));
         synchronized (topic) {
-            Popper unknown = findOrAdd(topic, new Key("", ALL_QUEUES));
+            Popper unknown = findOrAdd(topic, new Key(INHERITED, ALL_QUEUES, false));
             if (unknown != null) {
                 unknown.lastPollMillis = clock.wallMillis();
                 unknown.invisibleMillis = INHERITED_MILLIS;
@@ -160,6 +195,77 @@ final class Poppers {
         }
     }
 
+    /** A consumer has acknowledged a message. */
+    void acknowledged(GroupTopic key) {
+        Topic topic = pulled.containsKey(key) ? topics.get(key) : null;
+        if (topic != null) {
+            topic.acknowledgedMillis = clock.wallMillis();
+        }
+    }
+
+    /** An application pulls a queue of a topic. */
+    void pulled(GroupTopic key) {
+        long nowMillis = clock.wallMillis();
+        pulled.compute(key, (same, known) -> new Period(known == null ? nowMillis : known.firstMillis, nowMillis));
+    }
+
+    /** Whether the pops began after an application had pulled the topic, and before a time. */
+    boolean beganBetweenPullsAnd(GroupTopic key, long millis) {
+        Period period = pulled.get(key);
+        Topic topic = topics.get(key);
+        return period != null && topic != null && period.firstMillis <= topic.sinceMillis && topic.sinceMillis < millis;
+    }
+
+    /** Whether all consumers that may hold messages of a topic are receivers, and have been silent for a while. */
+    boolean areSilent(GroupTopic key) {
+        Topic topic = topics.get(key);
+        if (topic == null) {
+            return true;
+        }
+        long nowMillis = clock.wallMillis();
+        long heardMillis = Math.max(topic.renewedMillis, topic.acknowledgedMillis);
+        synchronized (topic) {
+            return topic.poppers.values().stream()
+                    .filter(popper -> popper.mayBeWorking(nowMillis, topic.renewedMillis))
+                    .allMatch(popper -> popper.isSilentReceiver(nowMillis, heardMillis));
+        }
+    }
+
+    /** The topics that a group pops. */
+    List<GroupTopic> topicsOf(String group) {
+        return topics.keySet().stream().filter(key -> key.group().equals(group)).toList();
+    }
+
+    /** The ids of the consumers that keep asking for a queue. */
+    List<String> asking(GroupQueue queue) {
+        long nowMillis = clock.wallMillis();
+        return ids(queue.groupTopic(), (id, popper) -> id.asksFor(queue) && popper.isPopping(nowMillis));
+    }
+
+    /** The ids of the consumers that may still process messages of a topic. */
+    List<String> working(GroupTopic key) {
+        long nowMillis = clock.wallMillis();
+        Topic topic = topics.get(key);
+        return topic == null
+                ? List.of()
+                : ids(key, (id, popper) -> popper.mayBeWorking(nowMillis, topic.renewedMillis));
+    }
+
+    private List<String> ids(GroupTopic key, BiPredicate<Key, Popper> which) {
+        Topic topic = topics.get(key);
+        if (topic == null) {
+            return List.of();
+        }
+        synchronized (topic) {
+            return topic.poppers.entrySet().stream()
+                    .filter(popper -> which.test(popper.getKey(), popper.getValue()))
+                    .map(popper -> popper.getKey().consumerId)
+                    .distinct()
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** Whether a connected consumer keeps asking for the messages of a queue. */
     boolean isPopped(GroupQueue queue) {
         Topic topic = topics.get(queue.groupTopic());
@@ -169,8 +275,7 @@ final class Poppers {
         long nowMillis = clock.wallMillis();
         synchronized (topic) {
             return topic.poppers.entrySet().stream()
-                    .filter(popper ->
-                            popper.getKey().queueId == ALL_QUEUES || popper.getKey().queueId == queue.queueId())
+                    .filter(popper -> popper.getKey().asksFor(queue))
                     .anyMatch(popper -> popper.getValue().isPopping(nowMillis));
         }
     }
@@ -203,6 +308,7 @@ final class Poppers {
     /** Forgets the consumers for which no pull has to wait any more. */
     void sweep() {
         long nowMillis = clock.wallMillis();
+        pulled.values().removeIf(period -> Math.abs(nowMillis - period.lastMillis) >= RESTART_MILLIS);
         for (GroupTopic key : topics.keySet()) {
             topics.computeIfPresent(key, (same, topic) -> {
                 synchronized (topic) {

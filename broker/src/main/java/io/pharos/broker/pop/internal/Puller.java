@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * any         a request while pops have the queue        Waiting
  * New         any other request                          Reading
  * Waiting     a request when they have left it           Returning
+ * Waiting     a pop that yields to it                    Returning
  * Returning   a pull where pops have left the group      Reading
  * Reading     a pop, after its claim has lapsed          Waiting
  * </pre>
@@ -55,8 +56,7 @@ final class Puller {
     /** When it received the oldest of its unfinished messages. */
     private long receivedNanos;
 
-    /** Whether it is known to process what it receives: it has a listener, or has finished a message. */
-    private boolean isWorking;
+    private boolean hasFinishedAny;
 
     /** It has finished the messages before the first offset, and has received those before the second. */
     private long finishedTo;
@@ -73,6 +73,10 @@ final class Puller {
     /** Whether it has gone back on purpose, and so wants finished messages too. */
     private boolean isReplaying;
 
+    /** Whether it is a push or lite pull consumer. A command that reads in a group is neither. */
+    private boolean isApplication;
+
+    private boolean hasListener;
     private boolean isReported;
 
     Puller(Connection connection, boolean isReconnecting, long nowNanos) {
@@ -96,11 +100,18 @@ final class Puller {
         if (caller.clientId() != null) {
             clientId = caller.clientId();
             memberNanos = nowNanos;
-            isWorking |= caller.kind() == Caller.Kind.PUSH;
+            hasListener |= caller.kind() == Caller.Kind.PUSH;
+            isApplication |= hasListener || caller.kind() == Caller.Kind.LITE_PULL;
         }
         if (!isAdmitted) {
             loseQueue();
-        } else if (state == State.NEW) {
+        } else {
+            takeQueue();
+        }
+    }
+
+    void takeQueue() {
+        if (state == State.NEW) {
             state = State.READING;
         } else if (state == State.WAITING) {
             state = State.RETURNING;
@@ -112,6 +123,12 @@ final class Puller {
         state = State.WAITING;
         isReplaying = false;
         finishedTo = deliveredTo;
+    }
+
+    /** It ignores the response to its open pull. */
+    void changedToPop(long nowNanos) {
+        loseQueue();
+        claimedUntilNanos = nowNanos;
     }
 
     /** Its offset is the group's again, or its own choice. */
@@ -159,7 +176,7 @@ final class Puller {
     void committed(long offset, long nowNanos) {
         boolean advances = offset > finishedTo;
         if (advances) {
-            isWorking |= hasUnfinished();
+            hasFinishedAny |= hasUnfinished();
             finishedTo = offset;
         }
         if ((advances || hasUnfinished()) && nowNanos + SILENCE_NANOS - claimedUntilNanos > 0) {
@@ -180,14 +197,43 @@ final class Puller {
         }
         boolean isMember = clientId == null || owners.isMember(queue.group(), connection.id());
         memberNanos = isMember ? nowNanos : memberNanos;
-        boolean isActive = connection.isOpen() && nowNanos - claimedUntilNanos < 0;
         if (!hasUnfinished()) {
-            return isActive && isMember;
+            return isActive(nowNanos) && isMember;
         }
-        boolean mayBeWorking = isWorking || nowNanos - receivedNanos < STALL_NANOS;
-        return (isActive && nowNanos - memberNanos < LAST_COMMIT_NANOS && mayBeWorking)
-                || (clientId != null
-                        && owners.holdsLock(queue.group(), new QueueName(queue.topic(), queue.queueId()), clientId));
+        boolean mayBeWorking = hasListener || hasFinishedAny || nowNanos - receivedNanos < STALL_NANOS;
+        return (isActive(nowNanos) && nowNanos - memberNanos < LAST_COMMIT_NANOS && mayBeWorking)
+                || holdsLock(queue, owners);
+    }
+
+    private boolean isActive(long nowNanos) {
+        return connection.isOpen() && nowNanos - claimedUntilNanos < 0;
+    }
+
+    private boolean holdsLock(GroupQueue queue, PullOwners owners) {
+        return clientId != null
+                && owners.holdsLock(queue.group(), new QueueName(queue.topic(), queue.queueId()), clientId);
+    }
+
+    /** Whether it keeps asking for a queue that it does not have. */
+    boolean waits(GroupQueue queue, PullOwners owners, long nowNanos) {
+        return state == State.WAITING
+                && isActive(nowNanos)
+                && (clientId == null || owners.isMember(queue.group(), connection.id()));
+    }
+
+    /** Whether it is an instance of an application, and has the queue. */
+    boolean isReadingApplication() {
+        return isApplication && (state == State.READING || state == State.RETURNING);
+    }
+
+    /** Whether it is an instance of an application, and has not only prefetched so far. */
+    boolean isWorkingApplication() {
+        return isApplication && (hasListener || hasFinishedAny || deliveredTo == 0);
+    }
+
+    /** Whether its listener gets the queue's messages in any order. */
+    boolean isConcurrent(GroupQueue queue, PullOwners owners) {
+        return hasListener && !holdsLock(queue, owners);
     }
 
     /** Whether it has sent no request for so long that it is not expected back. */

@@ -9,19 +9,26 @@ import io.pharos.broker.position.internal.Handover;
 import io.pharos.broker.position.internal.Redirect;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.group.GetQueueHolders;
+import io.pharos.protocol.internal.group.GetQueueHolders.Held;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import io.pharos.store.QueueName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +36,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a group read each queue by pull or by pop, never by both at once. The way that reads a queue keeps it for as long as
  * its consumers run, so a newcomer cannot stop a group. Nothing is stored. Thread-safe.
+ *
+ * <p>Any pop gets the queues while an application that pulls restarts. Its new instances therefore have priority over pops that
+ * began before them. A deliberate change to pop starts no such instance.
  *
  * <p>Pops take over at the consumer offset. They finish messages out of order, so pulls take over with the pop state: they skip
  * what pops have finished, and their commits finish the rest, until they have passed the cursor.
@@ -97,10 +107,14 @@ public final class QueueHandover implements Handover {
         poppers.renewed(queue.groupTopic());
     }
 
+    /** A consumer has acknowledged a message. */
+    void acknowledged(GroupQueue queue) {
+        poppers.acknowledged(queue.groupTopic());
+    }
+
     /** Must be called before a poll is served. {@code all} are the queues of its topic. See {@link Poppers#polling}. */
     CompletableFuture<Popped> polling(GroupTopic key, Poll poll, List<GroupQueue> all) {
-        CompletableFuture<Popped> result = poppers.polling(
-                key, poll, PopMode.of(rules.settingsOf(key.group())).hasKeys());
+        CompletableFuture<Popped> result = poppers.polling(key, poll, hasKeys(key.group()));
         long connectionId = poll.consumer().id();
         if (!queues.isEmpty() && owners().isMember(key.group(), connectionId)) {
             all.forEach(queue -> changedToPop(queue, connectionId));
@@ -113,12 +127,12 @@ public final class QueueHandover implements Handover {
         Entry entry = find(queue, connectionId);
         if (entry != null) {
             synchronized (entry.all) {
-                entry.puller.loseQueue();
+                entry.puller.changedToPop(clock.monotonicNanos());
             }
         }
     }
 
-    /** The queues that a poll may read. It is the same list if pulls have none of them. */
+    /** The queues that a poll may read, of which those of its topic come first. It is the same list if pulls have none of them. */
     List<GroupQueue> withoutPulled(List<GroupQueue> all) {
         List<GroupQueue> free = all;
         for (int i = 0; i < all.size(); i++) {
@@ -128,7 +142,15 @@ public final class QueueHandover implements Handover {
                 free.add(all.get(i));
             }
         }
+        if (free.size() < all.size() && hasKeys(all.get(0).group())) {
+            // The key of a retry may have an unfinished message in a pulled queue.
+            free.removeIf(queue -> !queue.topic().equals(all.get(0).topic()));
+        }
         return free;
+    }
+
+    private boolean hasKeys(String group) {
+        return PopMode.of(rules.settingsOf(group)).hasKeys();
     }
 
     /** Takes the queue from the pullers whose claims have lapsed, so that none of them can resume beside the pop. */
@@ -146,8 +168,28 @@ public final class QueueHandover implements Handover {
                 }
             }
             pullers.forEach(Puller::loseQueue);
+            for (Puller puller : pullers) {
+                // Polls are served one at a time, so the messages of all earlier ones are reserved by now.
+                if (puller.waits(queue, owners(), nowNanos) && hasPriority(queue, puller) && isIdle(queue)) {
+                    puller.takeQueue();
+                    return true;
+                }
+            }
         }
         return isReserved(queue);
+    }
+
+    /** Whether a consumer shows that the application still pulls. A group with keys is meant to pop. */
+    private boolean hasPriority(GroupQueue queue, Puller puller) {
+        return puller.isWorkingApplication()
+                && owners().subscribedMillis(queue.group(), puller.connection.id()).stream()
+                        .anyMatch(millis -> poppers.beganBetweenPullsAnd(queue.groupTopic(), millis))
+                && !hasKeys(queue.group());
+    }
+
+    private boolean isIdle(GroupQueue queue) {
+        PopQueue popped = state.find(queue);
+        return popped == null || popped.isIdle(clock.wallMillis());
     }
 
     private PullOwners owners() {
@@ -251,21 +293,45 @@ public final class QueueHandover implements Handover {
     }
 
     private boolean tryTake(Entry entry, Caller caller) {
-        boolean isFree = !isPopped(entry.queue, entry.all);
+        boolean isFree = !isPopped(entry);
+        boolean wasReading = entry.puller.isReadingApplication();
         entry.puller.asked(caller, isFree, clock.monotonicNanos());
         if (!isFree) {
             report(entry.puller, entry.queue, "pull consumer waits until pop consumers leave the queue");
+        } else if (!wasReading && entry.puller.isReadingApplication()) {
+            poppers.pulled(entry.queue.groupTopic());
         }
         return isFree;
     }
 
-    /** Whether pops have a queue. Call it under the lock of its pullers. */
-    private boolean isPopped(GroupQueue queue, List<Puller> pullers) {
-        if (!(poppers.isPopped(queue) && !isReserved(queue)) && !isBeingProcessed(queue)) {
-            return false;
-        }
+    /** Whether a consumer must leave its queue to pops. Call it under the lock of its pullers. */
+    private boolean isPopped(Entry entry) {
+        GroupQueue queue = entry.queue;
+        return (isAskedFor(queue) || (isBeingProcessed(queue) && !mayRepeat(queue, entry.puller)))
+                && claimant(queue, entry.all) == null;
+    }
+
+    private boolean isAskedFor(GroupQueue queue) {
+        return poppers.isPopped(queue) && !isReserved(queue);
+    }
+
+    /** Whether a consumer gets the invisible messages of a stray receiver. Neither of them may rely on order. */
+    private boolean mayRepeat(GroupQueue queue, Puller puller) {
+        PopQueue popped = state.find(queue);
+        return hasPriority(queue, puller)
+                && puller.isConcurrent(queue, owners())
+                && (popped == null || !popped.isPoppedInOrder())
+                && poppers.areSilent(queue.groupTopic());
+    }
+
+    private @Nullable Puller claimant(GroupQueue queue, List<Puller> pullers) {
         long nowNanos = clock.monotonicNanos();
-        return pullers.stream().noneMatch(puller -> puller.claims(queue, owners(), nowNanos));
+        synchronized (pullers) {
+            return pullers.stream()
+                    .filter(puller -> puller.claims(queue, owners(), nowNanos))
+                    .findFirst()
+                    .orElse(null);
+        }
     }
 
     private boolean isBeingProcessed(GroupQueue queue) {
@@ -295,7 +361,7 @@ public final class QueueHandover implements Handover {
             return false;
         }
         synchronized (entry.all) {
-            return isPopped(entry.queue, entry.all);
+            return isPopped(entry);
         }
     }
 
@@ -413,12 +479,80 @@ public final class QueueHandover implements Handover {
         return true;
     }
 
+    /** The queues of a group that consumers hold. It reads their leases, so it is not for an event loop. */
+    public List<Held> holders(String group) {
+        Stream<GroupQueue> popped = poppers.topicsOf(group).stream()
+                .flatMap(topic -> state.of(topic).keySet().stream().map(topic::queue));
+        return Stream.concat(
+                        queues.keySet().stream().filter(queue -> queue.group().equals(group)), popped)
+                .distinct()
+                .flatMap(queue -> Stream.ofNullable(holderOf(queue)))
+                .toList();
+    }
+
+    private @Nullable Held holderOf(GroupQueue queue) {
+        Puller puller = claimant(queue, queues.getOrDefault(queue, new ArrayList<>()));
+        if (puller != null) {
+            return new Held(queue.topic(), queue.queueId(), false, List.of(puller.name()));
+        }
+        Set<String> names = new LinkedHashSet<>();
+        PopQueue popped = state.find(queue);
+        if (popped != null && isBeingProcessed(queue)) {
+            Set<Integer> holders = popped.holders(clock.wallMillis());
+            List<String> working = poppers.working(queue.groupTopic());
+            List<String> known = working.stream()
+                    .filter(id -> holders.contains(GetPopConsumers.holderOf(id)))
+                    .toList();
+            names.addAll(known.isEmpty() ? working : known);
+        }
+        names.addAll(isReserved(queue) ? List.of() : poppers.asking(queue));
+        return names.isEmpty()
+                ? null
+                : new Held(
+                        queue.topic(),
+                        queue.queueId(),
+                        true,
+                        names.stream().limit(GetQueueHolders.MAX_CONSUMERS).toList());
+    }
+
+    /** The queues for which consumers of one way wait, because the other way holds them. Not for an event loop. */
+    public List<Overlap> overlaps() {
+        List<Overlap> found = new ArrayList<>();
+        queues.forEach((queue, pullers) -> {
+            Held held = poppers.isPopped(queue) || isBeingProcessed(queue) ? holderOf(queue) : null;
+            List<String> waiting =
+                    held == null ? List.of() : held.byPop() ? waiting(queue, pullers) : poppers.asking(queue);
+            if (held != null && !waiting.isEmpty()) {
+                boolean isIdle = held.byPop() && !isAskedFor(queue);
+                found.add(new Overlap(
+                        queue,
+                        held,
+                        waiting,
+                        isIdle ? OptionalLong.of(Math.max(0, offsets.committed(queue))) : OptionalLong.empty()));
+            }
+        });
+        return found;
+    }
+
+    private List<String> waiting(GroupQueue queue, List<Puller> pullers) {
+        long nowNanos = clock.monotonicNanos();
+        synchronized (pullers) {
+            return pullers.stream()
+                    .filter(puller -> puller.waits(queue, owners(), nowNanos))
+                    .map(Puller::name)
+                    .toList();
+        }
+    }
+
     /** Forgets the consumers that have left. */
     public void sweep() {
         long nowNanos = clock.monotonicNanos();
         for (GroupQueue queue : queues.keySet()) {
             queues.computeIfPresent(queue, (same, pullers) -> {
                 synchronized (pullers) {
+                    if (pullers.stream().anyMatch(Puller::isReadingApplication)) {
+                        poppers.pulled(queue.groupTopic());
+                    }
                     int before = pullers.size();
                     pullers.removeIf(puller -> puller.isGone(nowNanos) && !puller.claims(queue, owners(), nowNanos));
                     size.addAndGet(pullers.size() - before);

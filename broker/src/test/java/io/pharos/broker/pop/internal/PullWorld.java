@@ -44,6 +44,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -225,6 +226,12 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     @Override
     public boolean isReconnecting(String group) {
         return hasJustRestarted;
+    }
+
+    @Override
+    public OptionalLong subscribedMillis(String group, long connectionId) {
+        Member member = clients.member(group, connectionId);
+        return member == null ? OptionalLong.empty() : OptionalLong.of(member.subscribedMillis());
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages of a retry topic, such as resent dead letters, take their key's turn in an ordered group. */
 class RetryTurnsTest {
@@ -109,6 +110,48 @@ class RetryTurnsTest {
         world.settle();
 
         assertThat(pops).flatMap(popped -> keysOf(popped.join())).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void retriesTakeTheirKeysTurnInAGroupWithKeys(boolean restarts) throws IOException {
+        world.group = GroupConfig.of(GROUP).withAttributes(Map.of(PopMode.MAX_INFLIGHT, "1"));
+        send(TOPIC, 1, "aa");
+        Popped running = pop(32);
+        send(RETRIES, 0, "ab");
+        send(TOPIC, 1, "ab");
+        if (restarts) {
+            world.crash(0);
+        }
+        Popped otherKey = pop(32);
+        assertThat(keysOf(otherKey)).containsExactly("B");
+
+        for (String next : List.of("a", "A", "a")) {
+            assertThat(keysOf(pop(32))).isEmpty();
+            world.ack(running);
+            running = pop(32);
+            assertThat(keysOf(running)).containsExactly(next);
+        }
+        world.ack(otherKey);
+        assertThat(keysOf(pop(32))).containsExactly("b");
+    }
+
+    @Test
+    void retriesOfAGroupWithKeysWaitForTheQueuesThatPullsStillHave() {
+        world.group = GroupConfig.of(GROUP).withAttributes(Map.of(PopMode.MAX_INFLIGHT, "1"));
+        PullWorld pulls = new PullWorld(world);
+        PullWorld.Consumer old = pulls.join(PullWorld.PUSH);
+        send(TOPIC, 0, "a");
+        old.pull(32);
+        send(RETRIES, 0, "a");
+        send(TOPIC, 1, "b");
+        assertThat(keysOf(pop(32))).containsExactly("b");
+
+        old.crash();
+        Popped running = pop(32);
+        assertThat(keysOf(running)).containsExactly("a");
+        world.ack(running);
+        assertThat(keysOf(pop(32))).containsExactly("A");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.pharos.broker.client.internal.feature;
 import io.pharos.base.Clock;
 import io.pharos.broker.client.Away;
 import io.pharos.broker.client.Clients;
+import io.pharos.broker.client.Member;
 import io.pharos.broker.client.QueueLocks;
 import io.pharos.broker.client.internal.LockOwners;
 import io.pharos.broker.client.internal.LockOwners.Lock;
@@ -13,6 +14,7 @@ import io.pharos.store.QueueName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds the owners of queues among the members and the locks, including those from before a restart or a failover. Thread-safe. */
@@ -83,6 +85,12 @@ final class RegisteredOwners implements PullOwners, MasterService {
     @Override
     public boolean isMember(String group, long connectionId) {
         return clients.member(group, connectionId) != null;
+    }
+
+    @Override
+    public OptionalLong subscribedMillis(String group, long connectionId) {
+        Member member = clients.member(group, connectionId);
+        return member == null ? OptionalLong.empty() : OptionalLong.of(member.subscribedMillis());
     }
 
     @Override

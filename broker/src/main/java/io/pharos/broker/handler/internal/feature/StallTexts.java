@@ -3,13 +3,20 @@ package io.pharos.broker.handler.internal.feature;
 import io.pharos.broker.handler.internal.feature.IgnoredRedirects.Ignored;
 import io.pharos.broker.handler.internal.feature.ProgressTracker.Symptom;
 import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.pop.internal.Overlap;
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.group.GetStalls.Stall;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.options.Conflict;
 import io.pharos.protocol.internal.pop.GetBlockedKeys;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Says why a group makes no progress in a queue of a broker, and what to do. */
 record StallTexts(String broker) {
+    private static final int MAX_NAMES = 3;
+
     Stall blocked(GroupQueue queue, Symptom symptom, long offset) {
         return stall(
                 queue,
@@ -73,6 +80,34 @@ record StallTexts(String broker) {
                         + "], and does not follow the redirect to offset["
                         + redirect.target() + "]",
                 "set that application's own offset to " + redirect.target());
+    }
+
+    /** The broker cannot know which of the two is the application. {@code others} is the number of further such queues. */
+    Stall held(Overlap overlap, Duration duration, int others) {
+        boolean byPop = overlap.held().byPop();
+        String problem = "held for " + duration.toSeconds() + " s by "
+                + consumers(byPop, overlap.held().consumers())
+                + (others == 0 ? "" : ", like " + others + " more") + ", so "
+                + consumers(!byPop, overlap.waiting()) + " cannot read it";
+        if (overlap.idleAt().isEmpty()) {
+            return stall(
+                    overlap.queue(),
+                    problem,
+                    "unless a deploy is changing the group between pull and pop, stop the consumer that does not belong to it");
+        }
+        return stall(
+                overlap.queue(),
+                problem + "; the holder has stopped receiving, and its messages are still invisible",
+                "wait for their invisible time; or, if the holder no longer works on them, deliver them again with "
+                        + command("reset", overlap.queue(), overlap.idleAt().getAsLong()));
+    }
+
+    private static String consumers(boolean pop, List<String> ids) {
+        return (pop ? "pop" : "pull") + " consumer"
+                + ids.stream()
+                        .limit(MAX_NAMES)
+                        .map(Quoted::bounded)
+                        .collect(Collectors.joining(", ", "[", ids.size() > MAX_NAMES ? ", ...]" : "]"));
     }
 
     private String command(String verb, GroupQueue queue, long offset) {

@@ -14,6 +14,7 @@ import io.pharos.broker.memory.internal.OwnerCounts;
 import io.pharos.broker.memory.internal.Owners;
 import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.broker.pop.internal.GroupQueue;
+import io.pharos.broker.pop.internal.Overlap;
 import io.pharos.broker.role.internal.Role;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PullMessage;
@@ -34,7 +35,10 @@ import io.pharos.remoting.RequestTable;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,7 +113,7 @@ public final class StallsFeature implements Feature {
         broker.metrics(metrics -> metrics.gauge(
                 "pharos_stalled_queues",
                 "Queues in which a group's running consumers make no progress.",
-                () -> found.values().stream().mapToInt(List::size).sum()));
+                () -> latest.stalled));
         if (!timeout.isZero()) {
             table.intercept(PullMessage.SPEC.code(), redirects).intercept(PullMessage.LITE.code(), redirects);
             broker.onStart(() -> context.background().every(timeout.dividedBy(SCANS_PER_TIMEOUT), this::scan));
@@ -125,6 +129,7 @@ public final class StallsFeature implements Feature {
         redirects.scan().forEach(ignored -> scan.add(ignored.queue().group(), texts.ignoredRedirect(ignored)));
         if (role.isMaster()) {
             repairs.pops().service().publishOffsets();
+            scan.checkOverlaps(repairs.pops().service().handover().overlaps());
             Map<String, Set<String>> popped = repairs.pops().service().reports().activeTopics();
             Map<String, ConsumerGroup> online = repairs.clients().registry().groups();
             online.values().forEach(scan::check);
@@ -146,8 +151,55 @@ public final class StallsFeature implements Feature {
         private final Map<String, List<Stall>> stalls = new HashMap<>();
         private final OwnerCounts byGroup = new OwnerCounts();
         private final TableLimit capacity = limitOf(() -> this);
+
+        /** Since when consumers of one way have waited for each queue. */
+        private final Map<GroupQueue, Long> overlapNanos = new HashMap<>();
+
+        /** The queues that only invisible messages keep from pull consumers. */
+        private final Set<GroupQueue> abandoned = new HashSet<>();
+
+        /** The groups with a stalled queue. */
+        private final Set<String> reported = new HashSet<>();
+
+        /** The findings, without the overlaps in which the holder still reads. */
+        private int stalled;
+
         private int queues;
         private boolean isIncomplete;
+
+        /** Reports an overlap at its third scan. The queues of one running holder share a finding. */
+        private void checkOverlaps(List<Overlap> overlaps) {
+            Map<Object, List<Overlap>> byHolder = new LinkedHashMap<>();
+            overlaps.stream()
+                    .filter(overlap -> !isPaused(overlap.queue().group()))
+                    .sorted(Comparator.comparingInt(overlap -> overlap.queue().queueId()))
+                    .forEach(overlap -> {
+                        GroupQueue queue = overlap.queue();
+                        long since = latest.overlapNanos.getOrDefault(queue, now);
+                        overlapNanos.put(queue, since);
+                        if (now - since >= timeout.toNanos() / (SCANS_PER_TIMEOUT - 1)) {
+                            Object holder = overlap.idleAt().isPresent()
+                                    ? queue
+                                    : List.of(
+                                            queue.group(),
+                                            queue.topic(),
+                                            overlap.held().consumers());
+                            byHolder.computeIfAbsent(holder, first -> new ArrayList<>())
+                                    .add(overlap);
+                        }
+                        if (overlap.idleAt().isPresent()) {
+                            abandoned.add(queue);
+                        }
+                    });
+            byHolder.values().forEach(same -> {
+                Overlap first = same.get(0);
+                Duration duration = Duration.ofNanos(now - overlapNanos.getOrDefault(first.queue(), now));
+                add(
+                        first.queue().group(),
+                        texts.held(first, duration, same.size() - 1),
+                        first.idleAt().isPresent());
+            });
+        }
 
         /** The offsets of a broadcasting group are not the broker's, and a retry topic has no order or fixed pace. */
         private void check(ConsumerGroup group) {
@@ -196,7 +248,9 @@ public final class StallsFeature implements Feature {
                     : repairs.clients().locks().isAnyHeld(name);
             tracker.scan(now, new Mode(pops, isOrdered, mode.maxInflight() == 1), limit, owed).stream()
 
-                    // A wait for moved keys has a finding of its own.
+                    // A wait for pops or for moved keys has a finding of its own.
+                    .filter(symptom -> !abandoned.contains(
+                            new GroupQueue(name, topic, symptom.queue().queueId())))
                     .filter(symptom -> !repairs.queues()
                             .barriers()
                             .isWaitingAt(
@@ -209,12 +263,18 @@ public final class StallsFeature implements Feature {
         }
 
         private void add(String group, Stall stall) {
+            add(group, stall, true);
+        }
+
+        private void add(String group, Stall stall, boolean isStalled) {
             List<Stall> ofGroup = stalls.computeIfAbsent(group, name -> new ArrayList<>());
             if (ofGroup.size() < MAX_STALLS_PER_GROUP) {
                 ofGroup.add(stall);
+                stalled += isStalled ? 1 : 0;
             }
-            if (ofGroup.size() == 1
-                    && !found.containsKey(group)
+            if (isStalled
+                    && reported.add(group)
+                    && !latest.reported.contains(group)
                     && context.logLimiter().allows()) {
                 LOG.warn(
                         "consumers make no progress group=[{}] topic=[{}] queue=[{}] problem=[{}]",

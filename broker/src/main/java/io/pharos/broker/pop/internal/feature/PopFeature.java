@@ -199,7 +199,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
 
         enterRequests(broker);
         popModes.enter(broker, service, this::isPulled, threads.reading);
-        new PopReports(clients.registry(), consumers, service.reports(), unordered).enter(broker);
+        new PopReports(clients.registry(), consumers, service.reports(), unordered, service.handover()).enter(broker);
 
         // A group may move between pull and pop, so the earlier features ask pop about it.
         broker.extend(PopProgress.class, this);

@@ -8,18 +8,28 @@ import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.pop.internal.LeaseReports;
 import io.pharos.broker.pop.internal.PopConsumers;
+import io.pharos.broker.pop.internal.QueueHandover;
 import io.pharos.broker.pop.internal.UnorderedReads;
 import io.pharos.protocol.frame.Reply;
+import io.pharos.protocol.internal.group.GetQueueHolders;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.ListPopRetries;
 import io.pharos.remoting.Handler;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The requests by which tools see pop consumers and their retries. */
-record PopReports(Clients clients, PopConsumers consumers, LeaseReports leases, UnorderedReads unordered) {
+/** The requests by which tools see pop consumers, their retries, and the holders of queues. */
+record PopReports(
+        Clients clients,
+        PopConsumers consumers,
+        LeaseReports leases,
+        UnorderedReads unordered,
+        QueueHandover handover) {
     void enter(Contributions broker) {
-        broker.requests(query(GetPopConsumers.SPEC), query(ListPopRetries.SPEC))
+        broker.requests(
+                        query(GetPopConsumers.SPEC),
+                        query(ListPopRetries.SPEC),
+                        query(GetQueueHolders.SPEC).onGroup(GetQueueHolders::group))
                 .on(
                         broker.pool(Pool.ADMIN),
                         GetPopConsumers.SPEC,
@@ -28,7 +38,12 @@ record PopReports(Clients clients, PopConsumers consumers, LeaseReports leases, 
                 .on(
                         broker.pool(Pool.ADMIN),
                         ListPopRetries.SPEC,
-                        Handler.answering((request, exchange) -> Reply.ok(ListPopRetries.encode(leases.retries()))));
+                        Handler.answering((request, exchange) -> Reply.ok(ListPopRetries.encode(leases.retries()))))
+                .on(
+                        broker.pool(Pool.ADMIN),
+                        GetQueueHolders.SPEC,
+                        Handler.answering((request, exchange) ->
+                                Reply.ok(GetQueueHolders.encode(handover.holders(request.group())))));
     }
 
     /** A gRPC consumer is a member only where its calls enter, which may be a slave. */
