@@ -48,7 +48,9 @@ final class SlotLoad extends SteppedLoad {
                         to.after(from, System.currentTimeMillis()),
                         false,
                         List.of(),
-                        number % 2 == 0 ? RouteUse.ORDER_CONF : RouteUse.QUEUES_ONLY)));
+                        number % 2 == 0 ? RouteUse.ORDER_CONF : RouteUse.QUEUES_ONLY,
+                        SlotMove.Kind.DIRECT,
+                        List.of(GetSlots.Placement.REMAINDER))));
         send(2 * number + 1);
         receive();
     }
