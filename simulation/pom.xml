@@ -48,6 +48,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-tools</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for the order of the build: a test loads the proxy's jars from the list that this module writes. -->
     <dependency>
       <groupId>io.pharos</groupId>

@@ -32,9 +32,9 @@ import org.apache.rocketmq.common.message.Message;
 final class ApacheApplications {
     private ApacheApplications() {}
 
-    static void sendSynchronously(Client client) throws MQClientException {
+    static void sendSynchronously(Client client, String topic) throws MQClientException {
         DefaultMQProducer producer = producer(client);
-        client.sendWithoutKeys(Names.ORDERS, 1, send -> record(client, send, producer.send(message(send))));
+        client.sendWithoutKeys(topic, 1, send -> record(client, send, producer.send(message(send))));
     }
 
     static void sendAsynchronously(Client client) throws MQClientException {

@@ -7,6 +7,7 @@ import io.pharos.simulation.cluster.Time;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Period;
 import io.pharos.simulation.history.Reading;
+import io.pharos.simulation.internal.runtime.Machine;
 import io.pharos.simulation.internal.runtime.SimulatedProcess;
 import io.pharos.simulation.scenario.Names;
 import java.time.Duration;
@@ -25,9 +26,11 @@ public final class Applications {
     private static final Map<String, Program> PRODUCERS = Map.ofEntries(
             Map.entry("keyed", PharosApplications::sendWithKeys),
             Map.entry("keyless", client -> PharosApplications.sendWithoutKeys(client, Names.ORDERS)),
+            Map.entry("keyless-once", PharosApplications::sendOneWithoutKey),
             Map.entry("archive", client -> PharosApplications.sendWithoutKeys(client, Names.ARCHIVE)),
             Map.entry("scratch", PharosApplications::sendSomeTimed),
-            Map.entry("apache-sync", ApacheApplications::sendSynchronously),
+            Map.entry("apache-sync", client -> ApacheApplications.sendSynchronously(client, Names.ORDERS)),
+            Map.entry("apache-archive", client -> ApacheApplications.sendSynchronously(client, Names.ARCHIVE)),
             Map.entry("apache-async", ApacheApplications::sendAsynchronously),
             Map.entry("apache-oneway", ApacheApplications::sendOneWay),
             Map.entry("apache-keyed", ApacheApplications::sendWithKeys),
@@ -56,6 +59,7 @@ public final class Applications {
     private final History history;
     private final Map<String, Running> running = new LinkedHashMap<>();
     private final Map<String, Reading> readings = new LinkedHashMap<>();
+    private int processes;
 
     private interface Program {
         void start(Client client) throws Exception;
@@ -72,10 +76,14 @@ public final class Applications {
         history = site.history;
     }
 
-    /** Starts an application unless it runs. One whose startup fails is started again, as a supervisor would. */
     public void start(String name) {
+        start(name, false);
+    }
+
+    /** Starts an application unless it runs. One whose startup fails is started again, as a supervisor would. */
+    public void start(String name, boolean sharesKeys) {
         Consumer consumer = CONSUMERS.get(name);
-        Program program = consumer == null ? PRODUCERS.get(name) : consumer.program();
+        Program program = consumer == null ? PRODUCERS.get(Names.programOf(name)) : consumer.program();
         if (program == null) {
             throw new IllegalArgumentException("there is no client '" + name + "'");
         }
@@ -84,7 +92,7 @@ public final class Applications {
             beginReading(name);
         }
         for (int attempt = 0; attempt < START_ATTEMPTS && !running.containsKey(name); attempt++) {
-            launch(new Client(name, site, readings.get(name)), program);
+            launch(new Client(name, ++processes, sharesKeys, site, readings.get(name)), program);
         }
     }
 
@@ -97,7 +105,9 @@ public final class Applications {
     }
 
     private void launch(Client client, Program program) {
-        SimulatedProcess process = new SimulatedProcess(site.applications, client.name);
+        // A broker tells proxies apart by their hosts. All other applications share one.
+        Machine machine = client.name.startsWith("proxy-") ? site.newMachine(client.name) : site.applications;
+        SimulatedProcess process = new SimulatedProcess(machine, client.name);
         try {
             process.submit("main", () -> {
                         program.start(client);
@@ -149,7 +159,9 @@ public final class Applications {
     }
 
     public void stopProducers() {
-        List.copyOf(running.keySet()).stream().filter(PRODUCERS::containsKey).forEach(this::stop);
+        List.copyOf(running.keySet()).stream()
+                .filter(name -> !CONSUMERS.containsKey(name))
+                .forEach(this::stop);
     }
 
     public void stopAll() {

@@ -24,6 +24,8 @@ final class Client {
     /** Null for a producer. */
     final Reading reading;
 
+    private final int process;
+    private final String keyPrefix;
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private int loops;
     private boolean isStopping;
@@ -33,8 +35,10 @@ final class Client {
         void send(Send send) throws Exception;
     }
 
-    Client(String name, Site site, Reading reading) {
+    Client(String name, int process, boolean sharesKeys, Site site, Reading reading) {
         this.name = name;
+        this.process = process;
+        keyPrefix = sharesKeys ? Names.programOf(name) : name;
         this.site = site;
         this.reading = reading;
         history = site.history;
@@ -64,15 +68,23 @@ final class Client {
     }
 
     void sendWithoutKeys(String topic, double meanPauseSeconds, Sender sender) {
-        repeat(meanPauseSeconds, () -> attempt(history.beginSend(name, topic, null), sender));
+        repeat(meanPauseSeconds, () -> attempt(beginSend(topic, null), sender));
     }
 
-    /** Each key has a thread, which waits for one send before the next. */
+    /** Each key has a thread, which waits for one send before the next, also for that of another instance. */
     void sendWithKeys(Sender sender) {
         for (int i = 0; i < KEYS; i++) {
-            String key = name + "-" + i;
-            repeat(5, () -> attempt(history.beginSend(name, Names.ORDERS, key), sender));
+            String key = keyPrefix + "-" + i;
+            repeat(5, () -> {
+                if (!history.isSending(key)) {
+                    attempt(beginSend(Names.ORDERS, key), sender);
+                }
+            });
         }
+    }
+
+    Send beginSend(String topic, String key) {
+        return history.beginSend(name, process, topic, key);
     }
 
     void attempt(Send send, Sender sender) {

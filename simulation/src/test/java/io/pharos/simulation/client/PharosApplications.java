@@ -26,6 +26,11 @@ final class PharosApplications {
         client.sendWithoutKeys(topic, 1, sender(client, PharosApplications::message));
     }
 
+    static void sendOneWithoutKey(Client client) {
+        Client.Sender sender = sender(client, PharosApplications::message);
+        client.attempt(client.beginSend(Names.ORDERS, null), sender);
+    }
+
     /** Every other message is due in one to four minutes. */
     static void sendSomeTimed(Client client) {
         client.sendWithoutKeys(
@@ -42,8 +47,8 @@ final class PharosApplications {
     static void sendDistinctKeys(Client client, int count) {
         Client.Sender sender = sender(client, send -> message(send).withOrderingKey(send.key));
         IntStream.range(0, count)
-                .mapToObj(key -> client.history.beginSend(
-                        client.name, Names.ORDERS, UUID.randomUUID().toString()))
+                .mapToObj(
+                        key -> client.beginSend(Names.ORDERS, UUID.randomUUID().toString()))
                 .forEach(send -> client.attempt(send, sender));
     }
 

@@ -40,12 +40,12 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Throws {@link AdminException} unless the broker has stored the message. */
-    void send(String address, String topic, int queueId, String properties, String body) {
+    void send(String address, String group, String topic, int queueId, String properties, String body) {
         connections.call(
                 address,
                 new SendMessage(
                         SendMessage.Form.SHORT,
-                        "producers",
+                        group,
                         topic,
                         "TBW102",
                         4,

@@ -73,7 +73,7 @@ final class RevokedUsers {
 
     private static boolean isAccepted(RawClient raw, BrokerNode broker) {
         try {
-            raw.send(broker.address(), Names.PROBE, 0, "", "probe");
+            raw.send(broker.address(), "producers", Names.PROBE, 0, "", "probe");
             return true;
         } catch (AdminException refused) {
             return false;

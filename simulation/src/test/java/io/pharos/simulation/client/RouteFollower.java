@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Stand-ins for the keyed producers that cannot run in the simulation. They only follow routes. */
 enum RouteFollower {
     /** Apache's client for Go 2.1.2. It never gets the order configuration, reverses the groups, and takes the remainder of an FNV-1a hash. */
-    GO(30) {
+    GO(30, 1) {
         @Override
         MessageQueue select(TopicRoute route, String topic, String key) {
             int hash = 0x811c9dc5;
@@ -35,8 +35,17 @@ enum RouteFollower {
         }
     },
 
-    /** Apache's proxy 5.5.0. It sorts the order configuration, drops its repeats, and takes a jump hash. */
-    PROXY(20) {
+    /**
+     * Apache's proxy 5.5.0 for gRPC clients. It sorts the order configuration, drops its repeats, and takes a jump hash. It has
+     * six connections to a broker, uses the topic's name as the producer group, and adds the client's host to each message.
+     */
+    PROXY(20, 6) {
+        @Override
+        void send(RawClient raw, String address, MessageQueue queue, String properties, String body) {
+            String bornHost = "__BORNHOST\u0001shop\u0002";
+            raw.send(address, queue.topic(), queue.topic(), queue.queueId(), properties + bornHost, body);
+        }
+
         @Override
         MessageQueue select(TopicRoute route, String topic, String key) {
             String order = route.orderTopicConf();
@@ -55,16 +64,25 @@ enum RouteFollower {
     private static final int WRITABLE = 2;
 
     private final int refreshSeconds;
+    private final int connections;
 
-    RouteFollower(int refreshSeconds) {
+    RouteFollower(int refreshSeconds, int connections) {
+        this.connections = connections;
         this.refreshSeconds = refreshSeconds;
     }
 
     abstract MessageQueue select(TopicRoute route, String topic, String key);
 
+    void send(RawClient raw, String address, MessageQueue queue, String properties, String body) {
+        raw.send(address, "producers", queue.topic(), queue.queueId(), properties, body);
+    }
+
     void sendWithKeys(Client client) {
-        RawClient raw = client.keep(new RawClient(
-                client.site.cluster.nameServerAddresses(), Names.APPLICATION_USER, Duration.ofSeconds(3)));
+        List<RawClient> pool = Stream.generate(() -> client.keep(new RawClient(
+                        client.site.cluster.nameServerAddresses(), Names.APPLICATION_USER, Duration.ofSeconds(3))))
+                .limit(connections)
+                .toList();
+        RawClient raw = pool.get(0);
         AtomicReference<TopicRoute> route =
                 new AtomicReference<>(raw.route(Names.ORDERS).orElseThrow());
         // The longest pause is one and a half times the mean.
@@ -72,7 +90,12 @@ enum RouteFollower {
         client.sendWithKeys(send -> {
             MessageQueue queue = select(route.get(), send.topic, send.key);
             String address = master(route.get(), queue.brokerName()).orElseThrow();
-            raw.send(address, send.topic, queue.queueId(), "__SHARDINGKEY\u0001" + send.key + "\u0002", send.body());
+            send(
+                    pool.get(send.id % connections),
+                    address,
+                    queue,
+                    "__SHARDINGKEY\u0001" + send.key + "\u0002",
+                    send.body());
             client.history.sent(send, queue);
         });
     }

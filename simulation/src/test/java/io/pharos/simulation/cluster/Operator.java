@@ -144,8 +144,8 @@ public final class Operator {
     }
 
     private Command run(String line, Mishap mishap) {
-        history.note("$ pharos " + line);
         Command command = history.beginCommand(line);
+        history.note((command.is("mqadmin") ? "$ " : "$ pharos ") + line);
         SimulatedProcess process = new SimulatedProcess(site.operator, "pharos");
         if (mishap != null) {
             process.onSocketWrite(() -> mishap.count("request"));
@@ -156,7 +156,11 @@ public final class Operator {
                 (line + " -n " + site.cluster.namesrvAddr() + " --credentials " + credentials).split(" ", -1);
         PrintWriter terminal = new PrintWriter(new Terminal(command), true);
         running.add(process);
-        CompletableFuture<Integer> exit = process.submit("main", () -> CommandLineEntry.run(terminal, arguments));
+        CompletableFuture<Integer> exit = process.submit(
+                "main",
+                () -> command.is("mqadmin")
+                        ? new MqAdmin(site, line, terminal).run()
+                        : CommandLineEntry.run(terminal, arguments));
         follow(command, exit);
         process.kill();
         running.remove(process);

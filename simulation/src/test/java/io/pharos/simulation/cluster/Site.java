@@ -94,6 +94,10 @@ public final class Site {
         return List.copyOf(servers);
     }
 
+    public Machine newMachine(String name) {
+        return backend.newMachine(name);
+    }
+
     public List<Machine> machines() {
         return backend.machines();
     }

@@ -1,8 +1,16 @@
 package io.pharos.simulation.history;
 
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /** One run of an operator's command. */
 public final class Command extends Period {
     public static final int INTERRUPTED = 137;
+
+    private static final Pattern PROMISE =
+            Pattern.compile("the keys of topic \\S+ move in order( for Pharos's client)?");
+    private static final Pattern WARNING = Pattern.compile("without order|out of order");
+    private static final String FOLLOWERS = "follow routes";
 
     public final String line;
     public final StringBuilder output = new StringBuilder();
@@ -29,6 +37,30 @@ public final class Command extends Period {
     /** Whether it may have changed something. Exit code 2 promises that it has not. */
     public boolean mayHaveActed() {
         return exitCode != 2;
+    }
+
+    /** Whether it has said that keys move in order, at least those that sends name. */
+    public boolean promisesOrder() {
+        return PROMISE.matcher(output).find();
+    }
+
+    /** Whether it has said so of the producers that follow routes too. */
+    public boolean promisesRouteFollowers() {
+        return PROMISE.matcher(output).results().anyMatch(promise -> promise.group(1) == null);
+    }
+
+    /** Whether it has warned that only the producers that follow routes lose their order. */
+    public boolean warnsRouteFollowers() {
+        return warnings().anyMatch(warning -> warning.contains(FOLLOWERS));
+    }
+
+    /** Whether it has warned that no key keeps its order. */
+    public boolean warnsAllProducers() {
+        return warnings().anyMatch(warning -> !warning.contains(FOLLOWERS));
+    }
+
+    private Stream<String> warnings() {
+        return output.toString().lines().filter(WARNING.asPredicate());
     }
 
     /** Whether its line begins with these words. */

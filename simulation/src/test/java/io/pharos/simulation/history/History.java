@@ -4,8 +4,10 @@ import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.internal.runtime.Simulator;
 import io.pharos.simulation.scenario.Step.Verb;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,6 +22,7 @@ public final class History {
     public final List<Rewind> rewinds = new ArrayList<>();
 
     private final List<String> lines = new ArrayList<>();
+    private final Map<String, Send> latestSends = new HashMap<>();
     private final long startNanos = Simulator.get().nanos();
     private Consumer<String> auditListener = line -> {};
 
@@ -52,10 +55,19 @@ public final class History {
         return lines;
     }
 
-    public Send beginSend(String client, String topic, String key) {
-        Send send = new Send(sends.size(), now(), client, topic, key);
+    public Send beginSend(String client, int process, String topic, String key) {
+        Send send = new Send(sends.size(), now(), client, process, topic, key);
         sends.add(send);
+        if (key != null) {
+            latestSends.put(key, send);
+        }
         return send;
+    }
+
+    /** Whether some producer waits for a send of this key. */
+    public boolean isSending(String key) {
+        return latestSends.containsKey(key)
+                && Double.isInfinite(latestSends.get(key).end());
     }
 
     /** The queue is null for a one-way send. */

@@ -1,6 +1,7 @@
 package io.pharos.simulation.history;
 
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.simulation.scenario.Names;
 import java.util.Locale;
 
 /** One attempt of an application to send a message, whose body is the id. */
@@ -9,18 +10,37 @@ public final class Send extends Period {
     public final String client;
     public final String topic;
 
+    /** Differs between two runs of one client. */
+    public final int process;
+
     /** Null without one. */
     public final String key;
 
     private MessageQueue queue;
     private String failure;
 
-    Send(int id, double start, String client, String topic, String key) {
+    Send(int id, double start, String client, int process, String topic, String key) {
         super(start);
         this.id = id;
         this.client = client;
+        this.process = process;
         this.topic = topic;
         this.key = key;
+    }
+
+    /** The client's name without the number of its instance. */
+    public String program() {
+        return Names.programOf(client);
+    }
+
+    /** Whether the producer chooses the queue from its route, as Apache RocketMQ's remoting clients and its proxy do. */
+    public boolean followsRoutes() {
+        return client.startsWith("apache-") || client.startsWith("go-") || client.startsWith("proxy-");
+    }
+
+    /** Whether the brokers place it by its key. */
+    public boolean namesKey() {
+        return key != null && !followsRoutes();
     }
 
     public String body() {

@@ -1,47 +1,66 @@
 package io.pharos.simulation.rule;
 
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.simulation.client.Applications;
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.scenario.Names;
+import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.scenario.Step.Verb;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
  * A bystander notices nothing. Once the clients have their next route after a fault, no send without a key fails, and no
- * consumer waits for a server from which it needs nothing. Each writable queue gets its share.
+ * consumer waits for a server from which it needs nothing. No group that keeps up is held, unless keys gather. Each writable queue gets its share.
  */
 public final class BystanderRule {
-    /** Apache's consumers find a new queue with their next route and their next rebalance. */
-    private static final double PLAIN_WAIT_SECONDS = 30 + 20 + 10;
-
-    /** A change of the queues can take two steps of 35 s, for which ordered groups wait. */
+    /** Keys that gather take two steps of 35 s, for which ordered groups wait. */
     private static final double ORDERED_WAIT_SECONDS = 2 * 35 + 15;
 
     /** Offsets and the end of a move reach the other groups in this time. */
-    private static final double QUIET_SECONDS = 40;
+    private static final double QUIET_SECONDS = 15;
 
     /** A barrier opens sooner after the consumer's next commit. */
     private static final double PAUSE_SECONDS = 7;
 
     private final History history;
     private final Conditions conditions;
+    private final Changes changes;
     private final LossRule loss;
+    private final Lag lag;
 
-    public BystanderRule(History history, Conditions conditions) {
+    public BystanderRule(History history, Conditions conditions, Changes changes) {
         this.history = history;
         this.conditions = conditions;
+        this.changes = changes;
         loss = new LossRule(history);
+        lag = new Lag(history, changes);
     }
 
     public Stream<Finding> check() {
-        return Stream.concat(failedSends(), history.readings.stream().flatMap(this::delays));
+        return Stream.concat(
+                failedSends(),
+                history.readings.stream().flatMap(reading -> Stream.concat(delays(reading), holds(reading))));
+    }
+
+    private Stream<Finding> holds(Reading reading) {
+        return reading.processed.entrySet().stream()
+                .filter(done -> reading.isOrdered && loss.isOwed(done.getKey()))
+                .filter(done -> lag.isHeld(reading, done.getKey(), done.getValue()))
+                .limit(1)
+                .map(done -> Finding.of(
+                        Finding.Kind.GROUP_HELD,
+                        reading.group,
+                        "%s was processed only at %.1f s",
+                        done.getKey(),
+                        done.getValue()));
     }
 
     private Stream<Finding> failedSends() {
@@ -62,9 +81,11 @@ public final class BystanderRule {
                 && history.commands.stream()
                         .noneMatch(command -> command.is("topic update")
                                 || command.is("fence")
+                                || command.is("config set")
+                                || command.is("mqadmin")
                                 || command.is("restart")
                                 || command.exitCode() == Command.INTERRUPTED)
-                && history.sends.stream().noneMatch(other -> other.client.matches("(go|proxy)-keyed"));
+                && history.sends.stream().noneMatch(other -> other.program().matches("(go|proxy)-keyed"));
     }
 
     /** A group refuses a topic that has changed in its absence, while a group that may have the change is down. A one-way send gets no reason. */
@@ -89,17 +110,26 @@ public final class BystanderRule {
     }
 
     private Stream<Finding> delays(Reading reading) {
-        double limit = reading.isOrdered ? ORDERED_WAIT_SECONDS : PLAIN_WAIT_SECONDS;
         return history.sends.stream()
                 .filter(send -> send.topic.equals(Names.ORDERS) && reading.topic.equals(Names.ORDERS))
-                .filter(send -> reading.processedAt(send) > send.end() + limit && loss.isOwed(send))
-                .filter(send -> hadNoReasonToWait(reading, send, limit) && !isBusyWithReplay(reading, send))
+                .filter(send -> reading.processedAt(send) > send.end() + maxWait(reading, send) && loss.isOwed(send))
+                .filter(send ->
+                        hadNoReasonToWait(reading, send, maxWait(reading, send)) && !isBusyWithReplay(reading, send))
                 .map(send -> Finding.of(
                         Finding.Kind.DELIVERY_DELAYED,
                         reading.group,
                         "%s was processed only at %.1f s",
                         send,
                         reading.processedAt(send)));
+    }
+
+    private double maxWait(Reading reading, Send send) {
+        return reading.isOrdered
+                        && changes.gatherers(send.end(), send.end() + ORDERED_WAIT_SECONDS)
+                                .findAny()
+                                .isPresent()
+                ? ORDERED_WAIT_SECONDS
+                : Lag.DISCOVERY_SECONDS;
     }
 
     /** Whether a group had yet to finish its replay, and worked without a pause until it reached a message. */
@@ -124,25 +154,52 @@ public final class BystanderRule {
                 || !conditions.serves(send.queue().brokerName(), from - Conditions.SETTLING_SECONDS, to)) {
             return false;
         }
-        return !reading.isOrdered
+        return !mayWaitForKeys(reading, to)
                 || (history.commands.stream().noneMatch(command -> !command.is("doctor") && command.overlaps(from, to))
                         && history.outages.stream()
                                 .filter(outage -> outage.group != null && outage.overlaps(from, to))
-                                .allMatch(outage -> wasFinishedWith(reading, outage)));
+                                .allMatch(outage -> wasFinishedWith(reading, outage, to)));
     }
 
-    /** Whether a group that moved keys might wait for had finished with a broker well before that failed. */
-    private boolean wasFinishedWith(Reading reading, Outage outage) {
+    /** No group waits on account of the producers that follow routes, unless their keys have gathered. */
+    private boolean mayWaitForKeys(Reading reading, double time) {
+        return reading.isOrdered
+                && (changes.firstNamedKey() < time
+                        || changes.gatherers(0, time).findAny().isPresent());
+    }
+
+    /** Whether a group had finished what a broker had stored until the last move, well before that broker failed. */
+    private boolean wasFinishedWith(Reading reading, Outage outage, double time) {
+        // An earlier outage can have put a move off.
+        double moved = history.outages.stream()
+                .filter(other -> other.start() < outage.start() - 1)
+                .mapToDouble(other -> other.end() + Conditions.SETTLING_SECONDS)
+                .reduce(changes.lastEndBefore(time) + PAUSE_SECONDS, Math::max);
         double quietSince = outage.start() - QUIET_SECONDS;
-        return history.commands.stream()
-                        .noneMatch(command -> !command.is("doctor") && command.overlaps(quietSince, outage.end()))
+        return moved < quietSince
+                && reading.runsThroughout(quietSince - PAUSE_SECONDS, outage.start())
                 && history.sends.stream()
-                        .filter(send -> send.topic.equals(reading.topic) && send.start() < outage.start())
+                        .filter(send -> send.topic.equals(reading.topic) && send.start() < moved)
                         .filter(send -> !send.isAcknowledged()
                                 || send.queue().brokerName().equals(outage.group))
                         .allMatch(send -> send.isAcknowledged()
                                 ? reading.processedAt(send) < quietSince
                                 : send.end() < quietSince);
+    }
+
+    /** Judges a scenario's own limit, and writes the measured time to the history. */
+    public static Stream<Finding> checkLimit(History history, Step limit) {
+        DoubleStream times = limit.word(0).equals("command")
+                ? history.commands.stream().mapToDouble(command -> command.end() - command.start())
+                : history.readings.stream()
+                        .filter(reading -> !reading.group.startsWith("audit-"))
+                        .flatMap(reading -> reading.processed.entrySet().stream())
+                        .filter(done -> !done.getKey().client.equals(Applications.SAMPLE))
+                        .mapToDouble(done -> done.getValue() - done.getKey().start());
+        double longest = times.max().orElse(0);
+        Finding finding = Finding.of(Finding.Kind.LIMIT_EXCEEDED, limit.word(0), "the longest took %.1f s", longest);
+        history.note(limit + ": " + finding.detail());
+        return longest > limit.number(1) ? Stream.of(finding) : Stream.empty();
     }
 
     /** Judges where the messages of many distinct keys went. */

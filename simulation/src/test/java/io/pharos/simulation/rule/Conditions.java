@@ -78,7 +78,15 @@ public final class Conditions {
     }
 
     boolean mayBeFenced(String group, double from, double to) {
-        return mayBeDrained(group, from, to) || isInForce("fence set " + group, "fence lift " + group, from, to);
+        return mayBeDrained(group, from, to)
+                || Step.WRITE_STOPS.entrySet().stream()
+                        .anyMatch(stop -> isInForce(
+                                stop.getKey().formatted(group), stop.getValue().formatted(group), from, to));
+    }
+
+    static boolean stopsWrites(Command command, String group) {
+        return command.is("drain " + group)
+                || Step.WRITE_STOPS.keySet().stream().anyMatch(stop -> command.is(stop.formatted(group)));
     }
 
     boolean mayBeDrained(String group, double from, double to) {

@@ -2,79 +2,151 @@ package io.pharos.simulation.rule;
 
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
+import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
-import io.pharos.simulation.scenario.Step.Verb;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * In a group that asks for order, no message is processed before an earlier acknowledged one of its key, unless a command
- * has warned of that. The other exceptions are the limits in {@code docs/operations/order.md}.
+ * In a group that asks for order, no message is processed before an earlier acknowledged one of its key, where
+ * {@code docs/guarantees.md} or a command promises that. Elsewhere, a message overtakes only one that is in ordinary lag, as at
+ * Apache RocketMQ. Each command says beforehand which of the two applies.
  */
 public final class OrderRule {
-    private static final Pattern WARNING = Pattern.compile("without order|out of order");
+    /** The masters give a topic its slots in this time, and notice a change by {@code mqadmin}. */
+    private static final double NOTICE_SECONDS = 10;
 
     private final History history;
     private final Conditions conditions;
+    private final Changes changes;
     private final LossRule loss;
+    private final Lag lag;
 
-    public OrderRule(History history, Conditions conditions) {
+    private record Overtaking(Send earlier, Send later) {}
+
+    public OrderRule(History history, Conditions conditions, Changes changes) {
         this.history = history;
         this.conditions = conditions;
+        this.changes = changes;
         loss = new LossRule(history);
+        lag = new Lag(history, changes);
     }
 
     public Stream<Finding> check() {
-        return history.readings.stream()
-                .filter(reading -> reading.isOrdered)
-                .flatMap(reading -> check(reading).stream());
+        return Stream.concat(
+                history.readings.stream().filter(reading -> reading.isOrdered).flatMap(this::check),
+                changes.byPharos().flatMap(this::checkAnnouncement));
     }
 
-    private List<Finding> check(Reading reading) {
-        List<Finding> findings = new ArrayList<>();
+    private Stream<Finding> check(Reading reading) {
+        Map<String, List<Overtaking>> byProgram = new LinkedHashMap<>();
         Map<String, Send> latest = new HashMap<>();
         for (Send send : history.sends) {
             if (send.key != null && loss.isOwed(send)) {
                 Send earlier = latest.put(send.key, send);
-                if (earlier != null
-                        && reading.processedAt(send) < reading.processedAt(earlier)
-                        && !isExcused(reading, earlier, send)) {
-                    findings.add(Finding.of(
-                            Finding.Kind.OUT_OF_ORDER,
-                            send.client + " to " + reading.group + (reading.isReplay ? " in a replay" : ""),
-                            "%s was processed at %.1f s, but %s only at %.1f s",
-                            send,
-                            reading.processedAt(send),
-                            earlier,
-                            reading.processedAt(earlier)));
+                if (earlier != null && reading.processedAt(send) < reading.processedAt(earlier)) {
+                    byProgram
+                            .computeIfAbsent(send.program(), program -> new ArrayList<>())
+                            .add(new Overtaking(earlier, send));
                 }
             }
         }
-        return findings;
+        return byProgram.entrySet().stream().flatMap(entry -> judge(reading, entry.getKey(), entry.getValue()));
+    }
+
+    private Stream<Finding> judge(Reading reading, String program, List<Overtaking> all) {
+        String subject = program + " to " + reading.group + (reading.isReplay ? " in a replay" : "");
+        long sent = history.sends.stream()
+                .filter(send -> send.program().equals(program) && loss.isOwed(send))
+                .count();
+        history.note(subject + ": " + all.size() + " of " + sent + " messages were out of order");
+        List<Overtaking> faults = all.stream()
+                .filter(pair -> !isExcused(reading, pair.earlier, pair.later))
+                .toList();
+        return faults.stream()
+                .limit(1)
+                .map(first -> Finding.of(
+                        Finding.Kind.OUT_OF_ORDER,
+                        subject,
+                        "%d of %d; %s was processed at %.1f s, but %s only at %.1f s",
+                        faults.size(),
+                        sent,
+                        first.later,
+                        reading.processedAt(first.later),
+                        first.earlier,
+                        reading.processedAt(first.earlier)));
+    }
+
+    /** Keys gather for one process that follows routes, or as the topic's attribute says. */
+    private Stream<Finding> checkAnnouncement(Command command) {
+        String setting = changes.setting(command.start());
+        boolean isCalm = setting.equals(changes.setting(command.end()))
+                && !history.hadOutage(command.start() - 2 * Conditions.SETTLING_SECONDS, command.end(), any -> true)
+                && Stream.concat(history.commands("restart"), history.commands("broker elect"))
+                        .noneMatch(other -> other != command
+                                && other.overlaps(command.start() - Conditions.SETTLING_SECONDS, command.end()));
+        boolean mustGather = setting.equals("always") || (setting.equals("auto") && changes.hasOne(command));
+        boolean mustWarn = !setting.equals("always")
+                && (changes.hasSeveral(command) || (setting.equals("never") && changes.hasOne(command)));
+        if (isCalm && mustGather && command.warnsRouteFollowers()) {
+            return Stream.of(wrongAnnouncement(command, "warning"));
+        }
+        return isCalm && mustWarn && command.promisesRouteFollowers()
+                ? Stream.of(wrongAnnouncement(command, "promise"))
+                : Stream.empty();
+    }
+
+    private static Finding wrongAnnouncement(Command command, String what) {
+        return Finding.of(Finding.Kind.WRONG_ANNOUNCEMENT, what, "'%s' at %.1f s", command.line, command.start());
     }
 
     private boolean isExcused(Reading reading, Send earlier, Send later) {
         double from = earlier.start() - Conditions.SETTLING_SECONDS;
         double to = later.end();
         double processed = reading.processedAt(later);
-        String group = earlier.queue().brokerName();
-        if (earlier.client.equals("apache-keyed") && reading.group.equals("keys")) {
+        if (earlier.program().equals("apache-keyed") && reading.group.equals("keys")) {
             // A queue selector does not tell the broker its key, which doctor reports.
             return true;
         }
         if (earlier.queue().equals(later.queue())) {
             return false;
         }
-        boolean followsRoutesOnly = !earlier.client.equals("keyed");
-        return history.commands.stream().anyMatch(command -> givesUpOrder(command, from, to, processed))
-                // Such a producer sends elsewhere during an outage, and any producer while a disk is full.
-                || history.hadOutage(from, to, outage -> followsRoutesOnly || outage.kind == Verb.FILL)
-                || (reading.isReplay && mayLackSlotsAfterDrain(group, reading.start(), processed));
+        if (history.commands.stream().anyMatch(command -> givesUpOrder(command, from, to, processed))
+                || (reading.isReplay
+                        && mayLackSlotsAfterDrain(earlier.queue().brokerName(), reading.start(), processed))) {
+            return true;
+        }
+        return earlier.namesKey()
+                ? earlier.start() < latestFirstSlots()
+                : lacksPromise(earlier.key, from, to) && !lag.isHeld(reading, earlier, processed);
+    }
+
+    /** The first send that names its key gives a topic slots, once all its masters respond. Only an outage excuses a delay. */
+    private double latestFirstSlots() {
+        double latest = 0;
+        for (Outage outage : history.outages) {
+            if (outage.overlaps(changes.firstNamedKey(), Math.max(latest, changes.firstNamedKey() + NOTICE_SECONDS))) {
+                latest = Math.max(latest, outage.end() + Conditions.SETTLING_SECONDS);
+            }
+        }
+        return latest;
+    }
+
+    /** Whether a producer that follows routes may have changed the queue of a key with no promise of order. */
+    private boolean lacksPromise(String key, double from, double to) {
+        return history.hadOutage(from, to, any -> true)
+                || changes.hadForeignChange(from, to)
+                || changes.byPharos().anyMatch(command -> command.overlaps(from, to) && command.warnsRouteFollowers())
+                // A second process has come after the command's decision, or the owner's declaration is false.
+                || changes.gatherers(from, to)
+                        .anyMatch(command -> changes.setting(command.end()).equals("always")
+                                ? changes.isShared(key)
+                                : changes.processes(command.start(), to) > 1);
     }
 
     /** A replay waits for a drained group only once that has slots again, which an undrain can leave to the masters. */
@@ -94,22 +166,25 @@ public final class OrderRule {
             return true;
         }
         // A drain warns when it ends, of a move at its start.
-        return command.overlaps(from, to) && (WARNING.matcher(command.output).find() || stopsWritesInOutage(command));
+        return command.overlaps(from, to) && (command.warnsAllProducers() || stopsWritesInOutage(command));
     }
 
-    /** The keys of a group that does not respond, or that has no running neighbor, cannot move in order. */
+    /** The keys of a group that does not respond, or that has no running neighbor, cannot move in order. A command knows of an earlier outage. */
     private boolean stopsWritesInOutage(Command command) {
-        return conditions
-                .groups()
-                .anyMatch(group ->
-                        (command.is("fence set " + group) || command.is("drain " + group)) && !canMove(group, command));
-    }
-
-    private boolean canMove(String group, Command command) {
-        return conditions.serves(group, command.start(), command.end())
+        double end = command.end() + (command.is("mqadmin") ? NOTICE_SECONDS : 0);
+        boolean hasPromisedInOutage = command.promisesOrder()
+                && history.outages.stream()
+                        .noneMatch(
+                                outage -> outage.start() > command.start() - NOTICE_SECONDS && outage.start() <= end);
+        return !hasPromisedInOutage
                 && conditions
                         .groups()
-                        .anyMatch(other ->
-                                !other.equals(group) && conditions.serves(other, command.start(), command.end()));
+                        .anyMatch(group ->
+                                Conditions.stopsWrites(command, group) && !canMove(group, command.start(), end));
+    }
+
+    private boolean canMove(String group, double from, double to) {
+        return conditions.serves(group, from, to)
+                && conditions.groups().anyMatch(other -> !other.equals(group) && conditions.serves(other, from, to));
     }
 }

@@ -7,6 +7,7 @@ import io.pharos.simulation.cluster.Time;
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.rule.BystanderRule;
+import io.pharos.simulation.rule.Changes;
 import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.rule.LossRule;
 import io.pharos.simulation.scenario.Names;
@@ -19,8 +20,6 @@ final class Recovery {
     /** The first command of a remedy. That for quotas only shows them, and its last one repairs them. */
     private static final Pattern REMEDY =
             Pattern.compile("Remedy: (?:see 'pharos quota list'.*|[^'\n]*)'pharos ([^']+)'");
-
-    private static final Pattern FENCE_SECONDS = Pattern.compile("--for (\\d+)s");
 
     private static final Pattern FINDING = Pattern.compile("(?m)^\\[(\\w+)] ");
     private static final Pattern LAG = Pattern.compile("\"lag\":[1-9]");
@@ -81,12 +80,7 @@ final class Recovery {
 
     /** The end of a fence moves keys again. */
     private double secondsUntilFencesExpire() {
-        return history.commands("fence set")
-                .flatMap(fence -> FENCE_SECONDS
-                        .matcher(fence.line)
-                        .results()
-                        .map(found -> fence.end() + Integer.parseInt(found.group(1)) - history.now()))
-                .reduce(0.0, Math::max);
+        return Changes.fenceExpiries(history).map(end -> end - history.now()).reduce(0, Math::max);
     }
 
     /** {@code doctor} also compares the groups' topics, consumer groups, users, quotas and settings. */

@@ -11,6 +11,7 @@ import io.pharos.simulation.internal.network.Network;
 import io.pharos.simulation.internal.runtime.Simulator;
 import io.pharos.simulation.rule.AccessRule;
 import io.pharos.simulation.rule.BystanderRule;
+import io.pharos.simulation.rule.Changes;
 import io.pharos.simulation.rule.Conditions;
 import io.pharos.simulation.rule.DoctorRule;
 import io.pharos.simulation.rule.Finding;
@@ -81,11 +82,13 @@ public final class Run {
         scenario.steps().stream().filter(step -> !step.verb().isSetup()).forEach(this::take);
         List<Finding> unrecovered = new Recovery(history, faults, operator, applications).run();
         Conditions conditions = new Conditions(scenario, history);
+        Changes changes = new Changes(history);
         return Stream.of(
                         new LossRule(history).check(),
-                        new OrderRule(history, conditions).check(),
+                        new OrderRule(history, conditions, changes).check(),
                         new AccessRule(history, conditions).check(),
-                        new BystanderRule(history, conditions).check(),
+                        new BystanderRule(history, conditions, changes).check(),
+                        scenario.all(Step.Verb.LIMIT).flatMap(limit -> BystanderRule.checkLimit(history, limit)),
                         new DoctorRule(history, conditions).check(),
                         unrecovered.stream())
                 .flatMap(Function.identity())
@@ -110,7 +113,7 @@ public final class Run {
     private void take(Step step) {
         history.note("step: " + step);
         switch (step.verb()) {
-            case START -> applications.start(step.word(0));
+            case START -> applications.start(step.word(0), step.arguments().contains("shared"));
             case STOP -> applications.stop(step.word(0));
             case REPLAY -> applications.replay(step.word(0));
             case WAIT -> Time.sleep(step.number(0));

@@ -24,6 +24,15 @@ public final class Generator {
     private final List<String> consumers = new ArrayList<>();
     private final List<String> reversals = new ArrayList<>();
     private final boolean isAboutOrder;
+    private boolean hasNamedKeys;
+
+    /** Whether only {@code mqadmin} changes the queues, so that no command of Pharos gives the topic slots. */
+    private boolean usesOnlyMqAdmin;
+
+    /** The start of another instance of a producer that follows routes, with a place for its number. Null without such a producer. */
+    private String follower;
+
+    private int instances = 1;
     private int nameServers;
     private int queues = 4;
     private int revoked;
@@ -70,12 +79,13 @@ public final class Generator {
                     .filter(name -> !consumers.contains(name) && chance(20))
                     .forEach(consumers::add);
             consumers.forEach(name -> add("start %s", name));
-            add("start keyed");
-            startSome(50, "apache-keyed");
-            startSome(20, "go-keyed", "proxy-keyed");
-            if (chance(45)) {
+            usesOnlyMqAdmin = chance(20);
+            keyedProducers();
+            if (chance(40)) {
                 add("start %s", oneOf(List.of("plain", "apache-plain")));
-                startSome(50, "keyless", "apache-sync", "apache-async", "apache-oneway");
+                startSome(50, "keyless");
+                // Each of these is one more process that follows routes.
+                startSome(30, "apache-sync", "apache-async", "apache-oneway", "apache-archive");
             }
         } else {
             add("run topic update archive --queues 16 --broker %s", oneOf(groups));
@@ -85,6 +95,33 @@ public final class Generator {
             startSome(30, "keyless", "plain");
         }
         pause(15, 40);
+    }
+
+    private void keyedProducers() {
+        hasNamedKeys = chance(60);
+        if (hasNamedKeys) {
+            add("start keyed");
+            startSome(25, "keyed-2 shared");
+        }
+        if (hasNamedKeys && chance(35)) {
+            return;
+        }
+        String program = oneOf(List.of("apache-keyed", "apache-keyed", "go-keyed", "proxy-keyed"));
+        int more = chance(50) ? 0 : oneOf(List.of(1, 1, 1, 2, 4));
+        boolean isShared = chance(55);
+        follower = "start " + program + "-%d" + (isShared ? " shared" : "");
+        if (!isShared && chance(50)) {
+            run("topic update orders --attribute order.gather=always");
+            startSome(25, "apache-keyed", "go-keyed", "proxy-keyed");
+        } else if (chance(10)) {
+            run("topic update orders --attribute order.gather=never");
+        }
+        add("start %s", program);
+        for (; more > 0; more--) {
+            // Each instance refreshes its route at its own time.
+            pause(3, 20);
+            add(follower, ++instances);
+        }
     }
 
     private void startSome(int percent, String... clients) {
@@ -97,7 +134,12 @@ public final class Generator {
 
     private void episode() {
         int kind = random.nextInt(100);
-        if (kind < (isAboutOrder ? 35 : 10)) {
+        if (isAboutOrder && reversals.isEmpty() && chance(usesOnlyMqAdmin ? 35 : 10)) {
+            maintenance();
+        } else if (isAboutOrder && chance(15)) {
+            run(change());
+            pause(40, 90);
+        } else if (kind < (isAboutOrder ? 35 : 10)) {
             outageAfterChange();
         } else if (kind < (isAboutOrder ? 60 : 25)) {
             mishapInChange();
@@ -113,9 +155,39 @@ public final class Generator {
         if (!isAboutOrder && chance(15)) {
             stagingCopy();
         }
+        if (follower != null && chance(8)) {
+            add(follower, ++instances);
+            pause(0, 20);
+        }
         if (chance(20)) {
             run("doctor");
         }
+    }
+
+    /** Apache RocketMQ's runbook: stop the writes of a group, wait for the producers' routes, and stop its brokers. */
+    private void maintenance() {
+        String group = oneOf(groups);
+        int seconds = between(70, 130);
+        run(stopWritesByMqAdmin(group));
+        pause(31, 60);
+        add("kill %s %d", group, seconds);
+        pause(seconds + 15, seconds + 45);
+        run(reversals.remove(0));
+        pause(10, 60);
+    }
+
+    private String stopWritesByMqAdmin(String group) {
+        return stopWrites(
+                chance(65)
+                        ? "mqadmin wipeWritePerm -b %s"
+                        : "mqadmin updateBrokerConfig -b %s -k brokerPermission -v 4",
+                group,
+                "");
+    }
+
+    private String stopWrites(String command, String group, String options) {
+        reversals.add(Step.WRITE_STOPS.get(command).formatted(group) + options);
+        return command.formatted(group) + options;
     }
 
     private void stagingCopy() {
@@ -128,7 +200,7 @@ public final class Generator {
     }
 
     private void outageAfterChange() {
-        boolean isQuiet = isAboutOrder && chance(50);
+        boolean isQuiet = hasNamedKeys && chance(50);
         if (isQuiet) {
             add("stop keyed");
         }
@@ -219,7 +291,7 @@ public final class Generator {
             add("stop %s", consumer);
             pause(10, 30);
         }
-        if (isReplay && reversals.isEmpty() && chance(70)) {
+        if (isReplay && reversals.isEmpty() && !usesOnlyMqAdmin && chance(70)) {
             // There and back again.
             run(drain(group));
             pause(5, 20);
@@ -261,11 +333,23 @@ public final class Generator {
         if (!reversals.isEmpty() && chance(65)) {
             return reversals.remove(0);
         }
+        if (usesOnlyMqAdmin || (isAboutOrder && chance(15))) {
+            return changeByMqAdmin();
+        }
         if (!groups.contains("c") && chance(isAboutOrder ? 20 : 5)) {
             groups.add("c");
             return "broker add c --yes";
         }
         return isAboutOrder ? moveOfKeys() : changeOfCatalog();
+    }
+
+    private String changeByMqAdmin() {
+        if (reversals.isEmpty() && chance(50)) {
+            return stopWritesByMqAdmin(oneOf(groups));
+        }
+        boolean hasFewerWriteQueues = chance(25);
+        queues += hasFewerWriteQueues ? 0 : between(1, 4);
+        return "mqadmin updateTopic -t orders -r " + queues + " -w " + (hasFewerWriteQueues ? between(1, 4) : queues);
     }
 
     private String moveOfKeys() {
@@ -274,6 +358,9 @@ public final class Generator {
         if (kind < 30 && reversals.isEmpty()) {
             return drain(group);
         } else if (kind < 40 && reversals.isEmpty()) {
+            if (chance(30)) {
+                return stopWrites("config set brokerPermission=4 --broker %s", group, " --yes");
+            }
             reversals.add("fence lift " + group);
             return "fence set " + group + " --yes";
         } else if (kind < 50 && canRestart()) {
@@ -295,7 +382,7 @@ public final class Generator {
     }
 
     private boolean canRestart() {
-        return isAboutOrder && nameServers == 3 && reversals.isEmpty();
+        return isAboutOrder && !usesOnlyMqAdmin && nameServers == 3 && reversals.isEmpty();
     }
 
     private String changeOfCatalog() {

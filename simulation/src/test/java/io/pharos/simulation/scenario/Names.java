@@ -22,4 +22,10 @@ public final class Names {
     public static final List<String> REVOCABLE_USERS = List.of("temp1", "temp2", "temp3");
 
     private Names() {}
+
+    /** A client such as {@code go-keyed-2} is another instance of the program {@code go-keyed}. */
+    public static String programOf(String client) {
+        int last = client.length() - 1;
+        return Character.isDigit(client.charAt(last)) ? client.substring(0, client.lastIndexOf('-')) : client;
+    }
 }

@@ -2,9 +2,18 @@ package io.pharos.simulation.scenario;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** One line of a scenario: a verb and its arguments, separated by spaces. */
 public record Step(Verb verb, List<String> arguments) {
+    /** The commands that stop the writes of a group without a drain, and those that let them resume. */
+    public static final Map<String, String> WRITE_STOPS = Map.of(
+            "fence set %s", "fence lift %s",
+            "config set brokerPermission=4 --broker %s", "config set brokerPermission=6 --broker %s",
+            "mqadmin wipeWritePerm -b %s", "mqadmin addWritePerm -b %s",
+            "mqadmin updateBrokerConfig -b %s -k brokerPermission -v 4",
+                    "mqadmin updateBrokerConfig -b %s -k brokerPermission -v 6");
+
     /** A target is a server such as {@code nameserver2} or {@code a-1}, a whole group such as {@code a}, or {@code a-master}. */
     public enum Verb {
         /** {@code nameservers COUNT}. */
@@ -13,7 +22,12 @@ public record Step(Verb verb, List<String> arguments) {
         GROUP,
         /** {@code skew TARGET SECONDS}: how far the wall clock is ahead, from the start. */
         SKEW,
-        /** {@code start CLIENT}. */
+        /** {@code limit command|delay SECONDS}: no command may take longer, or no message may wait longer for a consumer. */
+        LIMIT,
+        /**
+         * {@code start CLIENT [shared]}. A producer such as {@code go-keyed-2} is another instance of {@code go-keyed}. It has
+         * keys of its own, or with {@code shared} takes turns on those of the first.
+         */
         START,
         /** {@code stop CLIENT}. */
         STOP,
@@ -21,7 +35,7 @@ public record Step(Verb verb, List<String> arguments) {
         REPLAY,
         /** {@code wait SECONDS}. */
         WAIT,
-        /** {@code run COMMAND}: runs a command of {@code pharos} to its end. */
+        /** {@code run COMMAND}: runs a command of {@code pharos} to its end, or one that begins with {@code mqadmin}. */
         RUN,
         /** {@code spawn COMMAND}: the same beside the following steps. */
         SPAWN,
@@ -63,7 +77,7 @@ public record Step(Verb verb, List<String> arguments) {
 
         /** Whether it describes the cluster, and so applies before the first step. */
         public boolean isSetup() {
-            return this == NAMESERVERS || this == GROUP || this == SKEW;
+            return this == NAMESERVERS || this == GROUP || this == SKEW || this == LIMIT;
         }
     }
 

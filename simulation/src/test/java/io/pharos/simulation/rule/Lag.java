@@ -1,0 +1,88 @@
+package io.pharos.simulation.rule;
+
+import io.pharos.simulation.client.Applications;
+import io.pharos.simulation.history.Command;
+import io.pharos.simulation.history.History;
+import io.pharos.simulation.history.Period;
+import io.pharos.simulation.history.Reading;
+import io.pharos.simulation.history.Send;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+
+/** Tells a broker's hold from the ordinary lag, which a consumer has at Apache RocketMQ too. In doubt, a wait is ordinary. */
+final class Lag {
+    /** A consumer that keeps up processes a message sooner. */
+    private static final double ORDINARY_SECONDS = 3;
+
+    /** Keys that were named wait for the masters' next check, and for the consumer's next commit. */
+    private static final double MOVE_SECONDS = 15;
+
+    /** Apache's consumers find a new queue with their next route and their next rebalance. */
+    static final double DISCOVERY_SECONDS = 30 + 20 + 10;
+
+    private final History history;
+    private final Changes changes;
+
+    Lag(History history, Changes changes) {
+        this.history = history;
+        this.changes = changes;
+    }
+
+    /** Whether a message still waited at a time, although nothing gathered, nothing had failed, and its group kept up. */
+    boolean isHeld(Reading reading, Send send, double time) {
+        double due = send.end() + (changes.firstNamedKey() < time ? MOVE_SECONDS : ORDINARY_SECONDS);
+        return due < time
+                && time <= reading.processedAt(send)
+                && !reading.group.equals("busy")
+                && !send.client.equals(Applications.SAMPLE)
+                && reading.runsThroughout(send.end(), due)
+                && !isInNewQueue(reading, send)
+                && caughtUpAt(reading, lastDisturbance(reading, due)) <= send.end();
+    }
+
+    private boolean isInNewQueue(Reading reading, Send send) {
+        double opened = Stream.of("broker add", "undrain", "topic update", "mqadmin updateTopic")
+                .flatMap(history::commands)
+                .filter(command -> command.overlaps(send.end() - DISCOVERY_SECONDS, send.end()))
+                .mapToDouble(Command::start)
+                .max()
+                .orElse(Double.NEGATIVE_INFINITY);
+        // An undrain opens queues that the consumer has had before.
+        double since = history.commands("undrain " + send.queue().brokerName())
+                        .anyMatch(undrain -> undrain.overlaps(send.end() - DISCOVERY_SECONDS, send.end()))
+                ? opened
+                : 0;
+        return Double.isFinite(opened)
+                && reading.processed.entrySet().stream()
+                        .noneMatch(done -> send.queue().equals(done.getKey().queue())
+                                && done.getValue() > since
+                                && done.getValue() < send.end());
+    }
+
+    /** The end of the last thing that can have left a backlog, of those that began before a time. */
+    private double lastDisturbance(Reading reading, double time) {
+        return Stream.of(
+                        reading.running.stream().mapToDouble(Period::start).filter(start -> start < time),
+                        Stream.of(
+                                        history.outages.stream(),
+                                        history.commands("restart"),
+                                        history.commands("broker elect"))
+                                .<Period>flatMap(periods -> periods)
+                                .filter(period -> period.start() < time)
+                                .mapToDouble(period -> period.end() + Lag.DISCOVERY_SECONDS),
+                        changes.gatherers(0, time).mapToDouble(changes::endOfGathering),
+                        DoubleStream.of(reading.start()))
+                .flatMapToDouble(ends -> ends)
+                .max()
+                .orElseThrow();
+    }
+
+    /** When a group had worked off the backlog that it had at a time, and what had arrived meanwhile. */
+    private double caughtUpAt(Reading reading, double time) {
+        double done = reading.processed.entrySet().stream()
+                .filter(entry -> entry.getKey().end() < time)
+                .mapToDouble(entry -> entry.getValue())
+                .reduce(time, Math::max);
+        return done < time + 1 ? done : caughtUpAt(reading, done);
+    }
+}
