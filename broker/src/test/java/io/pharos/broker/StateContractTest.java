@@ -141,6 +141,16 @@ class StateContractTest {
                 "level 00000007",
                 cut(5, "SETTLED", "\"routeUse\":\"ORDER_CONF\","),
                 cut(6, "OPEN", "\"routeUse\":\"QUEUES_ONLY\",")));
+        HISTORIES.add(StateHistory.scripted(
+                "move-kinds",
+                shared,
+                "level 00000007",
+                cut(5, "SETTLED", "\"formulas\":[\"REMAINDER\",\"JUMP_HASH\"],\"kind\":\"RECORD\","),
+                cut(6, "SETTLED", "\"kind\":\"DIRECT\","),
+                cut(7, "SETTLED", "\"kind\":\"TRANSACTIONS\","),
+                cut(8, "SETTLED", "\"kind\":\"STEP\","),
+                cut(9, "SETTLED", "\"kind\":\"LAST_STEP\","),
+                cut(10, "OPEN", "\"kind\":\"PARKED\",")));
         for (StateHistory history : HISTORIES) {
             try (StateReplica replica = new StateReplica(shared.resolve("replay-" + history), history.settings)) {
                 Path atCut = replica.applyTo(history, history.cut());

@@ -12,6 +12,8 @@ import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.client.message.Message;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.internal.order.GetSlots;
+import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
@@ -76,6 +78,23 @@ class TopicRestartTest extends RestartFixture {
         start(first.withQueues(6));
         assertThat(stored().queues()).hasSize(6);
         assertThat(stored().attributes()).isEqualTo(Map.of("reserve.time", "2000", WINDOW, "10m"));
+    }
+
+    /** The first step lasts a route grace period, so a start that waited would end in the last one. */
+    @Test
+    void startDoesNotWaitForKeysThatGather() {
+        DeclaredTopic ordered = declared.withAttribute("message.type", "FIFO").withAttribute("order.gather", "always");
+        start(ordered);
+        sendMessages(1);
+
+        start(ordered.withQueues(12));
+
+        assertThat(stored().queues()).hasSize(12);
+        await().until(() -> onlyBroker()
+                        .read(new GetSlots(name), GetSlots::decodeStatus)
+                        .get(0)
+                        .kind()
+                == SlotMove.Kind.STEP);
     }
 
     @Test

@@ -95,8 +95,11 @@ final class Exemptions {
                     """),
             entry("The messages that a lost region has saved", "REMOVE_STANDBY READ_SAVED_TAIL DELETE_SAVED_TAIL"));
 
-    static final Map<String, String> ATTRIBUTES_THAT_NEED_NO_STEP =
-            Map.of("Its only value is the default.", "cleanup.policy");
+    static final Map<String, String> ATTRIBUTES_THAT_NEED_NO_STEP = Map.of(
+            "Its only value is the default.",
+            "cleanup.policy",
+            "It concerns producers with cached routes, which the simulation runs.",
+            "order.gather");
 
     /** These are gaps. */
     static final Map<String, String> ATTRIBUTES_WITHOUT_A_STEP_YET =

@@ -462,6 +462,9 @@ final class TopicSender {
         scheduleTick();
         long now = context.clock().monotonicNanos();
         if (route != null) {
+            if (!route.writable().isEmpty()) {
+                keyLayout.forgetClosedSlots(route.source(), now);
+            }
             mapKeys(route, now);
             if (!creation.topicExists() || route.writable().isEmpty()) {
                 context.routes().refresh(wireTopic);

@@ -253,11 +253,16 @@ public final class KeyMoves {
         finish(topics);
     }
 
-    /** One step of {@link #leave} for a restart. Returns a topic of which a producer may still send keys to the group. */
-    public Optional<String> stepToLeave(String broker) {
+    /** One step of {@link #leave} for a restart. Returns a topic that the group is still needed for, before or after its fence. */
+    public Optional<String> stepToLeave(String broker, boolean isFenced) {
         Limits leave = Limits.plannedLeave(broker, Intent.RESTART);
-        Predicate<TopicSlots> isAffected = topic -> topic.needsMoveFrom(Set.of(broker)) || topic.hasJustLeft(broker);
-        return poll(prepareLeave(leave, isAffected), leave, Goal.UNUSED).map(TopicSlots::name);
+        List<TopicSlots> topics =
+                prepareLeave(leave, topic -> topic.needsMoveFrom(Set.of(broker)) || topic.hasJustLeft(broker));
+        return poll(topics, leave, Goal.LEFT)
+                .or(() -> topics.stream()
+                        .filter(topic -> isFenced && topic.hasJustLeft(broker))
+                        .findFirst())
+                .map(TopicSlots::name);
     }
 
     /** One step of the wait for the keys after some groups accept writes again. Returns a topic whose keys are still moving. */
@@ -295,6 +300,7 @@ public final class KeyMoves {
         warnOfApache(all, brokers, only);
         Set<String> running = new TreeSet<>(brokers);
         running.retainAll(all.brokers());
+        Limits leave = Limits.of(running, 0);
         try {
             List<TopicSlots> topics = fix(all, only, topic -> topic.needsMoveFrom(brokers), Set.of(), false);
             if (!running.isEmpty()) {
@@ -306,12 +312,9 @@ public final class KeyMoves {
                         down.add(owner);
                         warnOfDisorder(topic.name(), owner + " does not respond");
                     }));
-            await(topics, Limits.of(running, 0), Goal.LEFT);
+            await(topics, leave, Goal.LEFT);
             finish(topics);
-            if (!running.isEmpty()
-                    && topics.stream()
-                            .map(topic -> topic.wanted(Limits.NONE))
-                            .anyMatch(wanted -> wanted.gathers() || wanted.mayHaveNamedKeys())) {
+            if (!running.isEmpty() && topics.stream().anyMatch(topic -> topic.holdsGroups(leave))) {
                 client.warn("ordered consumers that have not finished their messages on " + String.join(", ", running)
                         + " wait while it is down; run 'pharos drain' before a long stop");
             }

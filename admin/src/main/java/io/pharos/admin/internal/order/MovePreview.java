@@ -56,12 +56,12 @@ final class MovePreview {
                                     + "; moved keys wait until it is finished or skipped")));
         }
         List<String> lines = new ArrayList<>();
-        if (wanted.gathers() || wanted.mayHaveNamedKeys()) {
+        if (wanted.gathers() || wanted.waitsForBacklog()) {
             String way = wanted.gathers() ? wayOf(slots, after, routeSeconds) : " for Pharos's client, gRPC and HTTP";
             lines.add("the keys of topic " + topic + " move in order" + way + waits);
             lines.addAll(failing);
         }
-        if (!wanted.gathers() && wanted.hasRoutedProducers()) {
+        if (!wanted.gathers() && wanted.hasRoutedProducers() && wanted.gathering() != Gathering.NO_PROCESS) {
             lines.add("warning: the keys of topic " + topic
                     + " move without order for producers that follow routes, because "
                     + reasonOf(wanted.gathering()) + lags

@@ -181,11 +181,22 @@ final class TopicSlots {
                 && !(Collections.disjoint(brokers, routed) && Collections.disjoint(brokers, slots().owners()));
     }
 
-    /** Whether the latest move has taken the keys from a group. */
+    /** Whether late messages may still enter a group's queues, or ordered groups are about to finish them. */
     boolean hasJustLeft(String broker) {
         return slots().isFixed()
-                && !isAtLeast(GetSlots.Phase.SETTLED)
-                && previous().map(from -> from.owners().contains(broker)).orElse(true);
+                && ((!isAtLeast(GetSlots.Phase.SETTLED)
+                                && previous()
+                                        .map(from -> from.owners().contains(broker))
+                                        .orElse(true))
+                        || statuses()
+                                .flatMap(status -> status.waits().stream())
+                                .anyMatch(wait ->
+                                        wait.source().broker().equals(broker) && wait.seconds() < 2 * routeSeconds()));
+    }
+
+    boolean holdsGroups(Limits limits) {
+        WantedSlots wanted = wanted(limits);
+        return wanted.gathers() || wanted.waitsForBacklog();
     }
 
     /** Whether keys may move when the writes to some groups resume. */

@@ -294,8 +294,8 @@ public final class RollingRestart {
         if (new StopRules(client, ClusterView.read(client)).needsWritesStopped(server)
                 && !runOf(server).equals(Runs.DOWN)) {
             KeyMoves moves = new KeyMoves(client);
-            waiter.until(() -> moves.stepToLeave(server.group())
-                    .flatMap(topic -> Refusal.forNow("producers may still have the old route of topic " + topic)));
+            waiter.until(() -> moves.stepToLeave(server.group(), false)
+                    .flatMap(topic -> Refusal.forNow("the keys of topic " + topic + " are leaving")));
             List<FenceAdmin.Fence> fences = fencesOn(server);
             for (String address : nameServers) {
                 if (fences.stream().noneMatch(fence -> fence.nameServer().equals(address))) {
@@ -303,6 +303,8 @@ public final class RollingRestart {
                 }
             }
             report("stopped the writes to " + server.group());
+            waiter.until(() -> moves.stepToLeave(server.group(), true)
+                    .flatMap(topic -> Refusal.forNow("producers may still have the old route of topic " + topic)));
         }
     }
 

@@ -31,14 +31,17 @@ import org.jspecify.annotations.Nullable;
  * OPEN     each such group has opened                            publish the slots
  * OPEN     the old routes have expired, or transactions ended    record the late ends: SETTLED
  * SETTLED  all peers have settled, this master leads, and the    begin the next step of {@link WantedSlots}: CUT
- *          keys have belonged elsewhere for 3 s, or a command asks
+ *          keys belong elsewhere
  * SETTLED  the same, and sends need first slots or one formula   record them: CUT
  * any      some keys have been stranded for 10 s                 end the slots, so that the keys follow the route without order
  * </pre>
  */
 final class MoveMachine {
     /** Another tool changes one broker group after the other, and the states between need no move. */
-    static final Duration PATIENCE = Duration.ofSeconds(3);
+    static final Duration PATIENCE = Duration.ofMillis(400);
+
+    /** A step that gathers keys is too slow to take for such a state. */
+    static final Duration GATHERING_PATIENCE = Duration.ofSeconds(3);
 
     static final Duration STRANDED_TIME = Duration.ofSeconds(10);
 
@@ -219,11 +222,11 @@ final class MoveMachine {
         boolean isUrgent = isWithin(askedNanos, URGENT_TIME, now);
         if (isUrgent || !wanted.queues().equals(wantedQueues)) {
             wantedQueues = wanted.queues();
-            wantedNanos = isUrgent ? now - PATIENCE.toNanos() : now;
+            wantedNanos = isUrgent ? now - GATHERING_PATIENCE.toNanos() : now;
         }
         Optional<SlotMove> next = wanted.next(nowMillis);
         isPlanning = next.isPresent();
-        if (next.isEmpty() || isWithin(wantedNanos, PATIENCE, now)) {
+        if (next.isEmpty() || isWithin(wantedNanos, wanted.gathers() ? GATHERING_PATIENCE : PATIENCE, now)) {
             return wanted.record(nowMillis);
         }
         if (next.get().kind() == SlotMove.Kind.LAST_STEP) {

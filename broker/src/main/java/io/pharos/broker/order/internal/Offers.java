@@ -77,7 +77,7 @@ public final class Offers implements MasterService {
         if (!keyed.isEmpty()) {
             keyed.retainAll(readers.demand("", keyed::contains).topics());
             gate.ordered().addAll(keyed);
-            keyed.forEach(gate::renew);
+            keyed.forEach(gate::hurry);
         }
     }
 
@@ -131,6 +131,6 @@ public final class Offers implements MasterService {
                         < routeLifetime().toNanos()) {
             return Gathering.UNKNOWN;
         }
-        return followers.hasSent ? Gathering.ONE_PROCESS : Gathering.NO_PROCESS;
+        return followers.areGone() ? Gathering.NO_PROCESS : Gathering.ONE_PROCESS;
     }
 }

@@ -24,7 +24,7 @@ public final class ProgressFile {
     private Content saved;
     private volatile boolean isNewStore;
 
-    /** {@code isNewStore} says that a build with this file has created the store. */
+    /** {@code isNewStore} says that a build with this file has created the store, or has taken it over from Apache RocketMQ. */
     record Content(boolean isNewStore, List<KnownProgress> groups) {}
 
     public ProgressFile(Path path, Barriers barriers) {

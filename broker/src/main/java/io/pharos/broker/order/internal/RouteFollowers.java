@@ -77,6 +77,10 @@ final class RouteFollowers {
         return !connection.isOpen() && connection.heardNanos() - nanos < 0;
     }
 
+    boolean areGone() {
+        return connections.isEmpty();
+    }
+
     /** Each connection counts as a process, except that those of one proxy count once. */
     boolean areSeveral() {
         return uncounted != null

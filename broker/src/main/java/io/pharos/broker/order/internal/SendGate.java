@@ -10,16 +10,20 @@ import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.KeyedSend;
 import io.pharos.protocol.internal.order.Slots;
+import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.route.TopicConfig;
+import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.Exchange;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,6 +38,7 @@ public final class SendGate {
     private final Map<String, Traffic> traffic = new ConcurrentHashMap<>();
     private final CutTable table;
     private final Function<String, @Nullable TopicConfig> topics;
+    private final Function<String, CompletableFuture<Optional<TopicRoute>>> routes;
     private final Clock clock;
     private final Set<String> behind = ConcurrentHashMap.newKeySet();
     private final Set<String> ordered = ConcurrentHashMap.newKeySet();
@@ -45,14 +50,27 @@ public final class SendGate {
         private final AtomicInteger inFlight = new AtomicInteger();
         volatile boolean hasTransactions;
 
-        /** When a new formula has appeared, until the masters have looked at it. */
-        private volatile @Nullable Long newNanos;
+        /** When a send has shown that the slots must change, until the masters have checked them. */
+        private volatile @Nullable Long urgentNanos;
 
-        /** Whether that formula may put a key into another queue than an earlier send has. */
+        /** Whether its formula may put a key into another queue than an earlier send has. */
         private volatile boolean mayConflict;
 
         /** Not null while keyed sends are refused, so that the earlier ones can end. Completes then. */
         volatile @Nullable CompletableFuture<Void> closed;
+
+        private long pausedVersion;
+        private CompletableFuture<Boolean> pause = new CompletableFuture<>();
+
+        synchronized CompletableFuture<Boolean> pauseOnceFor(long version, Runnable atFirst) {
+            if (pausedVersion != version) {
+                pausedVersion = version;
+                pause = new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, MAX_HOLD.toMillis(), TimeUnit.MILLISECONDS);
+                atFirst.run();
+            }
+            return pause;
+        }
 
         void leave() {
             CompletableFuture<Void> waiting = inFlight.decrementAndGet() == 0 ? closed : null;
@@ -62,7 +80,12 @@ public final class SendGate {
         }
     }
 
-    public SendGate(CutTable table, Function<String, @Nullable TopicConfig> topics, Clock clock) {
+    public SendGate(
+            CutTable table,
+            Function<String, @Nullable TopicConfig> topics,
+            Function<String, CompletableFuture<Optional<TopicRoute>>> routes,
+            Clock clock) {
+        this.routes = routes;
         this.clock = clock;
         this.table = table;
         this.topics = topics;
@@ -96,7 +119,10 @@ public final class SendGate {
                     && version == table.latest(send.topic()).version()) {
                 addFormula(send.topic(), topic, formula);
             }
-            check(send, version, topic.closed != null || (topic.mayConflict && isNew(topic)));
+            if (!accepts(send, version, topic)) {
+                topic.leave();
+                return refuse(send.topic(), version, topic);
+            }
             if (MessageProperties.get(send.properties(), MessageProperties.HALF) != null) {
                 topic.hasTransactions = true;
             }
@@ -111,49 +137,69 @@ public final class SendGate {
     private void addFormula(String name, Traffic topic, GetSlots.Placement formula) {
         Slots slots = table.latest(name).move().to();
         boolean isGrpc = formula == GetSlots.Placement.JUMP_HASH;
-        if (!table.formulasOf(name).contains(formula)) {
-            topic.newNanos = clock.monotonicNanos();
-            topic.mayConflict = !slots.unified() && (isGrpc || slots.isFixed());
-        }
-        topic.formulas.add(formula);
         if (isGrpc || OrderedReaders.isMarked(topics.apply(name))) {
             ordered.add(name);
         }
+        if (!table.formulasOf(name).contains(formula) && (slots.isFixed() || ordered.contains(name))) {
+            topic.mayConflict = !slots.unified() && (isGrpc || slots.isFixed());
+            hurry(name);
+        }
+        topic.formulas.add(formula);
     }
 
-    private boolean isNew(Traffic topic) {
-        Long since = topic.newNanos;
+    private boolean isUrgent(Traffic topic) {
+        Long since = topic.urgentNanos;
         return since != null && clock.monotonicNanos() - since < MAX_HOLD.toNanos();
     }
 
-    /** Whether the masters have yet to look at a formula of a topic's sends. */
-    boolean hasNewFormula(String topic) {
+    /** Whether the masters have yet to check a topic after {@link #hurry}. */
+    boolean isUrgent(String topic) {
         Traffic own = traffic.get(topic);
-        return own != null && isNew(own);
+        return own != null && isUrgent(own);
     }
 
-    /** Lets the masters look at a topic's formulas at once. */
-    void renew(String topic) {
-        trafficOf(topic).newNanos = clock.monotonicNanos();
+    /** Lets the masters check a topic's slots at once. */
+    void hurry(String topic) {
+        trafficOf(topic).urgentNanos = clock.monotonicNanos();
     }
 
     /** The masters have recorded the formulas, or cannot. */
     void admit(String topic) {
         Traffic own = trafficOf(topic);
         own.mayConflict = false;
-        own.newNanos = null;
+        own.urgentNanos = null;
     }
 
-    private void check(SendMessage send, long version, boolean isClosed) {
+    private boolean accepts(SendMessage send, long version, Traffic topic) {
         Cut cut = table.latest(send.topic());
-        if (isClosed
-                || version != cut.version()
-                || (cut.move().to().isFixed() && hasLostQueue(send))
-                || (cut.phase() == GetSlots.Phase.CUT
-                        && (cut.isTarget(send.queueId()) || cut.move().remapsKeys()))) {
-            noteVersion(send.topic(), version);
-            throw new RequestFailed(KeyedSend.KEY_MOVED, cut.move().to().producerText());
-        }
+        return topic.closed == null
+                && !(topic.mayConflict && isUrgent(topic))
+                && version == cut.version()
+                && !(cut.move().to().isFixed() && hasLostQueue(send))
+                && !(cut.phase() == GetSlots.Phase.CUT
+                        && (cut.isTarget(send.queueId()) || cut.move().remapsKeys()));
+    }
+
+    /**
+     * A producer that has seen a group close asks with version 0, possibly before the masters have noticed. The client of Pharos
+     * 1.3.0 and 1.4.0 asks only once, so the response waits for the move.
+     */
+    private CompletionStage<Reply> refuse(String name, long version, Traffic topic) {
+        noteVersion(name, version);
+        Slots slots = table.latest(name).move().to();
+        CompletableFuture<?> checked = version > 0 || !slots.isFixed()
+                ? CompletableFuture.completedFuture(null)
+                : routes.apply(name)
+                        .exceptionally(failure -> Optional.empty())
+                        .completeOnTimeout(Optional.empty(), MAX_HOLD.toMillis() / 10, TimeUnit.MILLISECONDS)
+                        .thenCompose(route -> route.filter(known -> KeyLayout.hasClosedOwner(slots, known))
+                                        .isEmpty()
+                                ? CompletableFuture.completedFuture(null)
+                                : topic.pauseOnceFor(slots.version(), () -> hurry(name)));
+        return checked.thenApply(done -> {
+            throw new RequestFailed(
+                    KeyedSend.KEY_MOVED, table.latest(name).move().to().producerText());
+        });
     }
 
     /** Another tool has removed a queue, whose slot is about to move. */

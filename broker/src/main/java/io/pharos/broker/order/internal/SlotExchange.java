@@ -115,7 +115,7 @@ public final class SlotExchange {
     private boolean isDue(String topic, Rounds own) {
         Cut cut = table.latest(topic);
         return gate.behind().contains(topic)
-                || gate.hasNewFormula(topic)
+                || gate.isUrgent(topic)
                 || cut != own.lastCut
                 || (cut.move().to().isFixed() && offers.openQueues(topic) != own.lastQueues)
                 || own.machine.isDue(cut, offers.stepTime(topic), now());
@@ -129,7 +129,8 @@ public final class SlotExchange {
         // A round that a peer has caused does not cause another one there.
         boolean hasChanged = (own.lastQueues != offers.openQueues(topic)
                         && own.lastCut.move().to().isFixed())
-                || (needsRecord && (!isDue || gate.hasNewFormula(topic)));
+                || gate.isUrgent(topic)
+                || (needsRecord && !isDue);
         own.lastQueues = offers.openQueues(topic);
         Set<String> groups = new HashSet<>(progress.groupsBehind(topic));
         Set<String> watched =

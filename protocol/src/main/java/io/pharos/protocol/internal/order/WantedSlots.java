@@ -177,9 +177,15 @@ public record WantedSlots(
                 && current.owners().stream().allMatch(this::takesPart);
     }
 
-    /** Whether a send may have named its key, so that groups wait for its earlier messages. */
-    public boolean mayHaveNamedKeys() {
-        return !formulas().isEmpty() || !hasRoutedProducers() || senders().count() < offers.size();
+    /**
+     * Whether groups wait for their backlog in the old queues. That is for sends that may have named their key, and for a command
+     * that finds no process with an old route.
+     */
+    public boolean waitsForBacklog() {
+        return !formulas().isEmpty()
+                || !hasRoutedProducers()
+                || senders().count() < offers.size()
+                || (gathering() == Gathering.NO_PROCESS && limits.intent() != Intent.NONE);
     }
 
     /**
@@ -233,7 +239,7 @@ public record WantedSlots(
     }
 
     private SlotMove move(Slots to, Kind kind, boolean isDetour, long nowMillis) {
-        List<String> lost = kind == Kind.DIRECT && !mayHaveNamedKeys()
+        List<String> lost = kind == Kind.DIRECT && !waitsForBacklog()
                 ? List.of(ReleaseSlots.ALL)
                 : current.owners().stream().filter(this::isLost).toList();
         boolean isRuledOut = offers.values().stream().anyMatch(offer -> offer.routeUse() == RouteUse.QUEUES_ONLY);

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class KeyLayout {
     private static final long RESTART_NANOS = Duration.ofMinutes(2).toNanos();
 
+    private static final long ASK_NANOS = Duration.ofSeconds(1).toNanos();
+
     /** The last known number of writable queues, by broker name. */
     private final SortedMap<String, Integer> known = new TreeMap<>();
 
@@ -35,6 +37,7 @@ public final class KeyLayout {
 
     private volatile Slots slots = Slots.NONE;
     private Set<String> lastGroups = Set.of();
+    private long askedPeriod = Long.MIN_VALUE;
 
     /** The slots that a broker has named last. If they are fixed, they replace the queues of the route. */
     public Slots slots() {
@@ -44,6 +47,22 @@ public final class KeyLayout {
     /** Adopts the slots in the remark of {@link KeyedSend#KEY_MOVED}. They are older if the topic was recreated. */
     public void follow(String remark) {
         slots = Slots.parse(remark);
+    }
+
+    /** Whether a running group has slots, and accepts no writes. Unless its disk is full, the slots are about to move. */
+    public static boolean hasClosedOwner(Slots slots, TopicRoute route) {
+        return route.queues().stream()
+                .anyMatch(queues -> writable(queues) == 0
+                        && slots.queuesUsedOn(queues.brokerName()) > 0
+                        && hasMaster(route, queues.brokerName()));
+    }
+
+    /** Forgets such slots once a second. A producer does not send to their closed group, so only another one can name newer slots. */
+    public synchronized void forgetClosedSlots(TopicRoute route, long nowNanos) {
+        if (nowNanos / ASK_NANOS != askedPeriod && hasClosedOwner(slots, route)) {
+            askedPeriod = nowNanos / ASK_NANOS;
+            slots = Slots.NONE;
+        }
     }
 
     /** The number of queues that accept sends. */

@@ -195,6 +195,21 @@ class WantedSlotsTest {
     }
 
     @Test
+    void onlyACommandHoldsGroupsForTheBacklogOfProducersThatAreGone() {
+        hasRoutedProducers = true;
+        gathering = Gathering.NO_PROCESS;
+        formulas = List.of();
+        set("a", 0);
+        assertThat(wanted().next(0).orElseThrow())
+                .extracting(SlotMove::kind, SlotMove::lost)
+                .containsExactly(Kind.DIRECT, List.of());
+
+        limits = Limits.NONE;
+
+        assertThat(wanted().next(0).orElseThrow().lost()).containsExactly(ReleaseSlots.ALL);
+    }
+
+    @Test
     void restartMovesWholeSlotsThereAndBack() {
         hasRoutedProducers = true;
         routeUse = RouteUse.ORDER_CONF;

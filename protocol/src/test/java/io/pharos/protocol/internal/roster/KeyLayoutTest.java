@@ -49,6 +49,25 @@ class KeyLayoutTest {
     }
 
     @Test
+    void slotsOfARunningGroupThatIsClosedAreForgottenOnceASecond() {
+        String slots = "5 true a:2;b:4";
+        TopicRoute closed = withB(0, 4, Map.of());
+        layout.follow(slots);
+        List.of(HEALTHY, withB(1, 4, Map.of()), withoutB(Map.of()))
+                .forEach(route -> layout.forgetClosedSlots(route, 0));
+        assertThat(layout.slots().version()).isEqualTo(5);
+
+        layout.forgetClosedSlots(closed, 0);
+        assertThat(layout.slots().version()).isZero();
+
+        layout.follow(slots);
+        layout.forgetClosedSlots(closed, 1);
+        assertThat(layout.slots().version()).isEqualTo(5);
+        layout.forgetClosedSlots(closed, MINUTE);
+        assertThat(layout.slots().version()).isZero();
+    }
+
+    @Test
     void withoutARosterAMissingGroupKeepsItsKeysForTwoMinutes() {
         layout.update(HEALTHY, 0);
 

@@ -90,7 +90,7 @@ public final class OrderFeature implements Feature {
         identity = others.store;
         CutTable table = readers.queues().table();
         String ownName = context.config().get().get(BrokerKeys.BROKER_NAME);
-        gate = new SendGate(table, readers.topics()::find, context.clock());
+        gate = new SendGate(table, readers.topics()::find, others.cluster::route, context.clock());
         log = new CutLog(context, storage, table, gate);
         SlotPeers peers = new SlotPeers(others.cluster, ownName);
         names = new NameBarriers(table, peers, context.clock());
@@ -165,7 +165,7 @@ public final class OrderFeature implements Feature {
     }
 
     private void startSaving() {
-        if (identity.isNew()) {
+        if (identity.isNew() || storage.isFromApache()) {
             file.storeCreated();
         }
         var unused = context.background().every(SAVE_PERIOD, file::save);
