@@ -88,6 +88,11 @@ public final class Changes {
         return firstNamedKey;
     }
 
+    /** Whether keys may be on their way through the steps of a command. */
+    public boolean mayGatherAt(double time) {
+        return gatherers(time, time).findAny().isPresent();
+    }
+
     /** The commands for which it may be right that keys gather in a period. */
     Stream<Command> gatherers(double from, double to) {
         return gatherers.stream().filter(command -> command.start() <= to && endOfGathering(command) >= from);

@@ -6,6 +6,8 @@ import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Period;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
@@ -40,19 +42,16 @@ final class Lag {
                 && caughtUpAt(reading, lastDisturbance(reading, due)) <= send.end();
     }
 
+    /** Whether a consumer may not have found a queue yet. A drain takes away those that it knew. */
     private boolean isInNewQueue(Reading reading, Send send) {
-        double opened = Stream.of("broker add", "undrain", "topic update", "mqadmin updateTopic")
-                .flatMap(history::commands)
-                .filter(command -> command.overlaps(send.end() - DISCOVERY_SECONDS, send.end()))
-                .mapToDouble(Command::start)
-                .max()
-                .orElse(Double.NEGATIVE_INFINITY);
-        // An undrain opens queues that the consumer has had before.
+        Predicate<Command> isRecent = command -> command.overlaps(send.end() - DISCOVERY_SECONDS, send.end());
         double since = history.commands("undrain " + send.queue().brokerName())
-                        .anyMatch(undrain -> undrain.overlaps(send.end() - DISCOVERY_SECONDS, send.end()))
-                ? opened
-                : 0;
-        return Double.isFinite(opened)
+                .filter(isRecent)
+                .mapToDouble(Command::start)
+                .reduce(0, Math::max);
+        return Stream.of("broker add", "undrain", "topic update", "mqadmin updateTopic")
+                        .flatMap(history::commands)
+                        .anyMatch(isRecent)
                 && reading.processed.entrySet().stream()
                         .noneMatch(done -> send.queue().equals(done.getKey().queue())
                                 && done.getValue() > since
@@ -69,7 +68,7 @@ final class Lag {
                                         history.commands("broker elect"))
                                 .<Period>flatMap(periods -> periods)
                                 .filter(period -> period.start() < time)
-                                .mapToDouble(period -> period.end() + Lag.DISCOVERY_SECONDS),
+                                .mapToDouble(period -> period.end() + DISCOVERY_SECONDS),
                         changes.gatherers(0, time).mapToDouble(changes::endOfGathering),
                         DoubleStream.of(reading.start()))
                 .flatMapToDouble(ends -> ends)
@@ -81,7 +80,7 @@ final class Lag {
     private double caughtUpAt(Reading reading, double time) {
         double done = reading.processed.entrySet().stream()
                 .filter(entry -> entry.getKey().end() < time)
-                .mapToDouble(entry -> entry.getValue())
+                .mapToDouble(Map.Entry::getValue)
                 .reduce(time, Math::max);
         return done < time + 1 ? done : caughtUpAt(reading, done);
     }

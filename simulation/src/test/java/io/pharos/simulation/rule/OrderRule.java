@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -64,7 +65,17 @@ public final class OrderRule {
         long sent = history.sends.stream()
                 .filter(send -> send.program().equals(program) && loss.isOwed(send))
                 .count();
-        history.note(subject + ": " + all.size() + " of " + sent + " messages were out of order");
+        double longestWait = all.stream()
+                .mapToDouble(pair -> reading.processedAt(pair.earlier) - pair.earlier.end())
+                .max()
+                .orElseThrow();
+        history.note(String.format(
+                Locale.ROOT,
+                "%s: %d of %d messages overtook one that waited for up to %.2f s",
+                subject,
+                all.size(),
+                sent,
+                longestWait));
         List<Overtaking> faults = all.stream()
                 .filter(pair -> !isExcused(reading, pair.earlier, pair.later))
                 .toList();

@@ -27,7 +27,10 @@ final class Recovery {
     private static final int REMEDY_ROUNDS = 6;
 
     /** The masters finish a move after its command, or after an outage. */
-    private static final int MOVE_SECONDS = 80;
+    private static final int MOVE_SECONDS = 15;
+
+    /** The same if the keys gather. */
+    private static final int GATHERING_SECONDS = 80;
 
     /** Longer than the latest timed message waits, on the slowest clock. */
     private static final int DELIVERY_SECONDS = 300;
@@ -67,7 +70,8 @@ final class Recovery {
     }
 
     private void checkShares() {
-        Time.sleep(secondsUntilFencesExpire() + MOVE_SECONDS);
+        boolean mayGather = new Changes(history).mayGatherAt(history.now());
+        Time.sleep(secondsUntilFencesExpire() + (mayGather ? GATHERING_SECONDS : MOVE_SECONDS));
         applications.start(Applications.SAMPLE);
         applications.stop(Applications.SAMPLE);
         BystanderRule.checkShares(
