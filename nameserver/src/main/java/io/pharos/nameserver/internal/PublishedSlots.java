@@ -58,10 +58,12 @@ public final class PublishedSlots {
     /** Stores slots unless it has newer ones. */
     public synchronized void publish(PublishSlots request) {
         try {
-            if (Slots.parse(request.slots()).version()
-                    >= parseStored(kv.get(NAMESPACE, request.topic()).orElse(""))
-                            .version()) {
-                kv.put(NAMESPACE, request.topic(), request.slots());
+            String stored = kv.get(NAMESPACE, request.topic()).orElse("");
+            if (Slots.parse(request.slots()).version() >= parseStored(stored).version()) {
+                // Most requests repeat the slots, and each put copies those of all topics.
+                if (!stored.equals(request.slots())) {
+                    kv.put(NAMESPACE, request.topic(), request.slots());
+                }
                 publishedNanos.put(request.topic(), clock.monotonicNanos());
             }
         } catch (IOException | IllegalArgumentException failure) {

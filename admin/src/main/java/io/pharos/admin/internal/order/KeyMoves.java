@@ -386,7 +386,10 @@ public final class KeyMoves {
             SlotSurvey all = SlotSurvey.readIfPossible(client);
             warnOfApache(all, brokers, only);
             topics = fix(all, only, topic -> topic.needsMoveTo(brokers), Set.of(), false);
-            preview(all, topics, Limits.of(brokers, Limits.UNLIMITED));
+            Limits opened = Limits.of(brokers, Limits.UNLIMITED);
+            preview(all, topics, opened);
+            // The masters must know before the route changes that a command does it.
+            topics.forEach(topic -> topic.send(opened));
         } catch (AdminException failure) {
             client.warn(
                     "keys may move without order, so newer messages can overtake older ones: " + failure.getMessage());

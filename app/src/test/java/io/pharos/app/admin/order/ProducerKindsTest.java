@@ -295,6 +295,23 @@ class ProducerKindsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"fence lift broker-a, false", "config set brokerPermission=6 -b broker-a -y, true"})
+    void commandThatOpensAGroupGathersForOneProcess(String command, boolean isReadOnly) throws InterruptedException {
+        cluster.ok("topic create orders -q 2 --attribute message.type=FIFO");
+        cluster.ok(isReadOnly ? "config set brokerPermission=4 -b broker-a -y" : "fence set broker-a -y");
+        awaitSlots("broker-b:2");
+        Messages.send(brokers.get("broker-b"), "orders", "first");
+
+        Thread running = new Thread(() -> cluster.run(command));
+        running.start();
+        await().until(() -> !status().slots().routeText().equals("broker-b:2"));
+        running.interrupt();
+        running.join();
+
+        assertThat(status().kind()).isEqualTo(SlotMove.Kind.STEP);
+    }
+
     @Test
     void unknownValueOfTheDeclarationIsRefused() {
         assertThat(cluster.fails("topic create orders --attribute order.gather=yes"))

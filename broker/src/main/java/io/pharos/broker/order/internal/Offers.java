@@ -91,9 +91,11 @@ public final class Offers implements MasterService {
 
     /** See {@link QueueOffer.Senders}. */
     boolean needsRecord(String topic) {
-        return table.latest(topic).move().to().isFixed()
-                ? !table.formulasOf(topic).containsAll(gate.trafficOf(topic).formulas)
-                : gate.ordered().contains(topic);
+        Set<GetSlots.Placement> seen = gate.trafficOf(topic).formulas;
+        boolean isKnown = !table.of(topic).isEmpty() || seen.contains(GetSlots.Placement.JUMP_HASH);
+        return (isKnown && !table.formulasOf(topic).containsAll(seen))
+                || (gate.ordered().contains(topic)
+                        && !table.latest(topic).move().to().isFixed());
     }
 
     QueueOffer of(String topic) {
@@ -112,6 +114,7 @@ public final class Offers implements MasterService {
                         traffic.hasTransactions
                                 || (!formulas.isEmpty()
                                         && !oldestTransaction.apply(topic).isZero()),
+                        gate.ordered().contains(topic),
                         needsRecord(topic),
                         isLevelFree.getAsBoolean(),
                         context.config().get().get(BrokerKeys.GRPC_SERVER_PORT) >= 0));

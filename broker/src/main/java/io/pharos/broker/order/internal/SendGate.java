@@ -135,13 +135,13 @@ public final class SendGate {
 
     /** gRPC producers have a formula of their own, so the masters record them first. Then a second formula waits until there is only one. */
     private void addFormula(String name, Traffic topic, GetSlots.Placement formula) {
-        Slots slots = table.latest(name).move().to();
-        boolean isGrpc = formula == GetSlots.Placement.JUMP_HASH;
-        if (isGrpc || OrderedReaders.isMarked(topics.apply(name))) {
+        if (OrderedReaders.isMarked(topics.apply(name))) {
             ordered.add(name);
         }
-        if (!table.formulasOf(name).contains(formula) && (slots.isFixed() || ordered.contains(name))) {
-            topic.mayConflict = !slots.unified() && (isGrpc || slots.isFixed());
+        boolean mayConflict =
+                formula == GetSlots.Placement.JUMP_HASH || !table.of(name).isEmpty();
+        if (!table.formulasOf(name).contains(formula) && (mayConflict || ordered.contains(name))) {
+            topic.mayConflict = mayConflict && !table.latest(name).move().to().unified();
             hurry(name);
         }
         topic.formulas.add(formula);
@@ -161,6 +161,7 @@ public final class SendGate {
     /** Lets the masters check a topic's slots at once. */
     void hurry(String topic) {
         trafficOf(topic).urgentNanos = clock.monotonicNanos();
+        behind.add(topic);
     }
 
     /** The masters have recorded the formulas, or cannot. */

@@ -37,6 +37,8 @@ public final class SlotExchange {
     /** How soon a change of the route is noticed, and a broker or a name server that was away learns the slots. */
     private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 
+    private static final Duration MAX_PERIOD = Duration.ofMinutes(10);
+
     /** How soon keys that have waited for a while follow, once their earlier messages are finished. */
     private static final Duration WAITING_PERIOD = Duration.ofMillis(500);
 
@@ -55,9 +57,11 @@ public final class SlotExchange {
     private final class Rounds {
         final MoveMachine machine = new MoveMachine(peers.ownName());
         final AtomicBoolean isRunning = new AtomicBoolean();
-        volatile long lastNanos = now();
+        final long firstNanos = now();
+        volatile long lastNanos = firstNanos;
         volatile Cut lastCut = Cut.NONE;
         volatile int lastQueues;
+        volatile boolean needsRecord;
         volatile Set<String> responding = Set.of();
     }
 
@@ -104,11 +108,19 @@ public final class SlotExchange {
         for (String topic : topics) {
             Rounds own = roundsOf(topic);
             boolean isDue = justWaiting.contains(topic) || (log.isMaster() && isDue(topic, own));
-            Duration period = waiting.containsKey(topic) || holding.contains(topic) ? WAITING_PERIOD : IDLE_PERIOD;
+            Duration period =
+                    waiting.containsKey(topic) || holding.contains(topic) ? WAITING_PERIOD : idlePeriod(topic, own);
             if ((isDue || now() - own.lastNanos > period.toNanos()) && own.isRunning.compareAndSet(false, true)) {
                 start(topic, own, waiting.getOrDefault(topic, Set.of()), isDue);
             }
         }
+    }
+
+    /** Attempts at first slots back off, because Apache RocketMQ or a master with another credential logs each as an error. */
+    private Duration idlePeriod(String topic, Rounds own) {
+        boolean backsOff = own.needsRecord && !own.lastCut.move().to().isFixed();
+        long pause = backsOff ? Math.min((own.lastNanos - own.firstNanos) / 2, MAX_PERIOD.toNanos()) : 0;
+        return Duration.ofNanos(Math.max(pause, IDLE_PERIOD.toNanos()));
     }
 
     @SuppressWarnings("ReferenceEquality") // Each change replaces the cut.
@@ -126,6 +138,7 @@ public final class SlotExchange {
         own.lastNanos = now();
         own.lastCut = table.latest(topic);
         boolean needsRecord = log.isMaster() && offers.needsRecord(topic);
+        own.needsRecord = needsRecord;
         // A round that a peer has caused does not cause another one there.
         boolean hasChanged = (own.lastQueues != offers.openQueues(topic)
                         && own.lastCut.move().to().isFixed())

@@ -21,13 +21,15 @@ public record QueueOffer(
      *
      * @param formulas those of the sends that have named their key
      * @param hasTransactions whether such a send may commit into its old queue after a move
-     * @param needsRecord whether they need first slots, or the slots do not record their formulas yet
+     * @param needsSlots whether the topic has such sends, and is ordered or read in order
+     * @param needsRecord whether it lacks those slots, or a record of a formula
      * @param isLevelFree see {@link GetSlots.Status}
      */
     public record Senders(
             List<GetSlots.Placement> formulas,
             Gathering gathering,
             boolean hasTransactions,
+            boolean needsSlots,
             boolean needsRecord,
             boolean isLevelFree,
             boolean servesGrpc) {}

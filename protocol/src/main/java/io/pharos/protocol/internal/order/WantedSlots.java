@@ -5,7 +5,6 @@ import io.pharos.protocol.internal.order.LimitSlots.Intent;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.QueueOffer.Senders;
 import io.pharos.protocol.internal.order.SlotMove.Kind;
-import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.route.BrokerData;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
@@ -189,11 +188,11 @@ public record WantedSlots(
     }
 
     /**
-     * Gives the sends that name their key first slots where their keys are, and records their formulas. Two formulas become one.
+     * Records the formulas of the sends that name their key, and first slots where those keys are. Two formulas become one.
      * Empty if that is done, or if a master cannot take part.
      */
     public Optional<SlotMove> record(long nowMillis) {
-        Map<String, Integer> queues = current.isFixed() ? current.queues() : new KeyLayout().update(route, 0);
+        Map<String, Integer> queues = current.isFixed() ? current.queues() : routedQueues();
         if (senders().noneMatch(Senders::needsRecord)
                 || senders().filter(Senders::isLevelFree).count() < offers.size()
                 || !offers.keySet().containsAll(queues.keySet())
@@ -204,16 +203,28 @@ public record WantedSlots(
                 || differInGrpc()) {
             return Optional.empty();
         }
-        List<Slots.Run> runs = (current.isFixed() ? current : Slots.of(queues, false)).runs();
         boolean unifies = !current.unified() && formulas().size() > 1;
+        boolean isFirst = !current.isFixed() && (unifies || senders().anyMatch(Senders::needsSlots));
+        Slots placed = isFirst ? Slots.of(queues, false) : current;
         return Optional.of(new SlotMove(
-                unifies ? new Slots(current.version(), false, runs, queues) : current,
-                new Slots(0, current.unified() || unifies, runs, queues).after(current, nowMillis),
+                unifies ? new Slots(current.version(), false, placed.runs(), queues) : current,
+                new Slots(0, current.unified() || unifies, placed.runs(), placed.queues()).after(current, nowMillis),
                 false,
                 List.of(),
                 null,
                 unifies ? Kind.DIRECT : Kind.RECORD,
                 formulas()));
+    }
+
+    /** Where the keys of a topic without slots are. A group that is down keeps them. */
+    private Map<String, Integer> routedQueues() {
+        Map<String, Integer> queues = new TreeMap<>(route.reservedQueues());
+        route.queues()
+                .forEach(own -> queues.putIfAbsent(
+                        own.brokerName(),
+                        hasMaster(route, own.brokerName()) ? routed(route, own.brokerName()) : own.writeQueues()));
+        queues.values().removeIf(count -> count <= 0);
+        return queues;
     }
 
     /** Empty if the keys are where they belong, or as near to that as they can get without the {@link #awaited} groups. */

@@ -39,6 +39,7 @@ class WantedSlotsTest {
     private Gathering gathering = Gathering.ONE_PROCESS;
     private List<Placement> formulas = List.of(Placement.REMAINDER);
     private boolean hasTransactions;
+    private boolean needsSlots;
     private boolean needsRecord;
     private String withoutGrpc = "";
     private boolean hasRoutedProducers;
@@ -64,6 +65,7 @@ class WantedSlotsTest {
                                 formulas,
                                 hasRoutedProducers ? gathering : Gathering.NO_PROCESS,
                                 hasTransactions,
+                                needsSlots,
                                 needsRecord,
                                 true,
                                 !name.equals(withoutGrpc)))));
@@ -244,6 +246,9 @@ class WantedSlotsTest {
         assertThat(wanted().record(9)).isEmpty();
 
         needsRecord = true;
+        assertThat(wanted().record(9).orElseThrow().to().producerText()).isEqualTo("9 false ");
+
+        needsSlots = true;
         SlotMove first = wanted().record(9).orElseThrow();
         assertThat(first.to().producerText()).isEqualTo("9 false a:4;b:4;c:4");
         assertThat(first.participants()).isEmpty();
