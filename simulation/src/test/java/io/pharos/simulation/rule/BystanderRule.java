@@ -132,17 +132,17 @@ public final class BystanderRule {
                 : Lag.DISCOVERY_SECONDS;
     }
 
-    /** Whether a group had yet to finish its replay, and worked without a pause until it reached a message. */
+    /** Whether a group had yet to catch up after the start of its replay, and worked without a pause until it reached a message. */
     private static boolean isBusyWithReplay(Reading reading, Send send) {
         double last = send.end();
-        boolean hasReplayed = false;
+        boolean hadBacklog = false;
         for (Map.Entry<Send, Double> done : reading.processed.entrySet()) {
             if (done.getValue() > last && done.getValue() < last + PAUSE_SECONDS) {
                 last = done.getValue();
-                hasReplayed |= done.getKey().end() < reading.start();
+                hadBacklog |= done.getKey().end() < Math.max(reading.start(), send.end() - Lag.DISCOVERY_SECONDS);
             }
         }
-        return reading.isReplay && hasReplayed && last >= reading.processedAt(send);
+        return reading.isReplay && hadBacklog && last >= reading.processedAt(send);
     }
 
     private boolean hadNoReasonToWait(Reading reading, Send send, double limit) {
