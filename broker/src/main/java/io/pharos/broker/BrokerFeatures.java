@@ -348,21 +348,7 @@ final class BrokerFeatures {
                 consumers.nameServers,
                 access.rules()));
         addLanes(state, consumers);
-        var readers = new OrderedReaders(
-                consumers.ordered,
-                state.topics,
-                state.groups,
-                state.offsets.table(),
-                consumers.progress.lag(),
-                state.stats);
-        var peers = new OrderFeature.Peers(
-                frontEnds.cluster(),
-                consumers.nameServers.store(),
-                consumers.polls,
-                pops.lite,
-                pops.keys,
-                features.feature(TransactionsFeature.class));
-        features.add(new OrderFeature(context, storage, readers, peers, threads.lanes()));
+        addOrder(state, consumers, pops);
         var tables = new ApacheMaster.Tables(
                 state.topics, state.groups, state.offsets.table().replicated(), state.delays);
         var replication = features.add(new ReplicationFeature(
@@ -393,6 +379,24 @@ final class BrokerFeatures {
                 access);
         features.add(new CatalogFeature(shared, threads.catalog()));
         features.add(new WayBackFeature(storage, features::waysBack));
+    }
+
+    private void addOrder(State state, Consumers consumers, Pops pops) {
+        var readers = new OrderedReaders(
+                consumers.ordered,
+                state.topics,
+                state.groups,
+                state.offsets.table(),
+                consumers.progress.lag(),
+                state.stats);
+        var peers = new OrderFeature.Peers(
+                pops.frontEnds.cluster(),
+                consumers.nameServers.store(),
+                consumers.polls,
+                pops.lite,
+                pops.keys,
+                features.feature(TransactionsFeature.class));
+        features.add(new OrderFeature(context, storage, readers, peers, threads.lanes()));
     }
 
     /** After the administration, in whose requests lanes take part. */

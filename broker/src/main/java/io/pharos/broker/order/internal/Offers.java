@@ -124,7 +124,7 @@ public final class Offers implements MasterService {
         TopicConfig config = readers.topics().find(topic);
         String declared = config == null ? null : config.attributes().get(Gathering.ATTRIBUTE);
         if ("always".equals(declared) || "never".equals(declared)) {
-            return declared.equals("always") ? Gathering.ALWAYS : Gathering.NEVER;
+            return "always".equals(declared) ? Gathering.ALWAYS : Gathering.NEVER;
         }
         if (followers.areSeveral()) {
             return Gathering.SEVERAL_PROCESSES;

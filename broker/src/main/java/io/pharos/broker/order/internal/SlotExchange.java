@@ -108,8 +108,7 @@ public final class SlotExchange {
         for (String topic : topics) {
             Rounds own = roundsOf(topic);
             boolean isDue = justWaiting.contains(topic) || (log.isMaster() && isDue(topic, own));
-            Duration period =
-                    waiting.containsKey(topic) || holding.contains(topic) ? WAITING_PERIOD : idlePeriod(topic, own);
+            Duration period = waiting.containsKey(topic) || holding.contains(topic) ? WAITING_PERIOD : idlePeriod(own);
             if ((isDue || now() - own.lastNanos > period.toNanos()) && own.isRunning.compareAndSet(false, true)) {
                 start(topic, own, waiting.getOrDefault(topic, Set.of()), isDue);
             }
@@ -117,7 +116,7 @@ public final class SlotExchange {
     }
 
     /** Attempts at first slots back off, because Apache RocketMQ or a master with another credential logs each as an error. */
-    private Duration idlePeriod(String topic, Rounds own) {
+    private Duration idlePeriod(Rounds own) {
         boolean backsOff = own.needsRecord && !own.lastCut.move().to().isFixed();
         long pause = backsOff ? Math.min((own.lastNanos - own.firstNanos) / 2, MAX_PERIOD.toNanos()) : 0;
         return Duration.ofNanos(Math.max(pause, IDLE_PERIOD.toNanos()));
