@@ -57,6 +57,9 @@ class MovedKeysInteropTest {
     /** The name of the producer that takes turns between gRPC and Pharos's client. */
     private static final String SHARED = "shared";
 
+    /** Several producers follow routes, but each has keys of its own. Pharos 1.3.0 does not know the attribute. */
+    private static final String DECLARE_SEPARATE_KEYS = "topic update orders --attribute order.gather=always";
+
     private final Lab lab = new Lab(getClass());
     private final Map<String, List<Integer>> received = new ConcurrentHashMap<>();
     private final Map<String, BiConsumer<Integer, List<String>>> producers = new TreeMap<>();
@@ -126,6 +129,9 @@ class MovedKeysInteropTest {
                 .with("grpcServerPort", Integer.toString(ports.get(name)));
         List<String> first = run == Run.FROM_ONE_GROUP ? List.of("a") : List.of("a", "b");
         List<Broker> brokers = startBrokers(first, specs);
+        if (run != Run.FROM_RELEASE_1_3_0) {
+            run(DECLARE_SEPARATE_KEYS);
+        }
         List<Integer> balanced = new CopyOnWriteArrayList<>(List.of(ports.get(first.get(first.size() - 1))));
         run("group create keyed --attribute key.max.inflight=1");
         run("group create ordered --ordered");
@@ -160,6 +166,7 @@ class MovedKeysInteropTest {
                 build = Lab.ownClasspath();
                 brokers.forEach(broker -> broker.install(build));
                 restartEverything(brokers);
+                run(DECLARE_SEPARATE_KEYS);
             }
             assertThat(nameServers.get(0).route("orders").body()).doesNotContain("orderTopicConf");
             if (run == Run.WITH_A_KILL) {
