@@ -20,6 +20,11 @@ public final class LaggingBodies {
         return Integer.parseInt(body.split("/", -1)[2]);
     }
 
+    /** When the body was created, in milliseconds since 1970. */
+    public static long createdMillisOf(String body) {
+        return Long.parseLong(body.split("/", -1)[3]) - LAG_MILLIS;
+    }
+
     static void process(String body) {
         if (body.startsWith("lag/")) {
             LockSupport.parkUntil(Long.parseLong(body.split("/", -1)[3]));

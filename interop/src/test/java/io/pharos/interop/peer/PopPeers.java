@@ -106,13 +106,18 @@ public final class PopPeers {
 
     /** The same with further members of its JSON file, each followed by a comma. */
     public String proxy(String nameServer, String members) throws IOException {
+        return proxy(nameServer, members, TestPorts.reserve());
+    }
+
+    /** The same with its port for remoting clients, which take it for their name server. */
+    public String proxy(String nameServer, String members, int remotingPort) throws IOException {
         Path home = lab.home("proxy");
         int port = TestPorts.reserve();
-        Path config = Files.writeString(
-                home.resolve("proxy.json"), """
+        Path config =
+                Files.writeString(home.resolve("proxy.json"), """
                 {"enableTopicMessageTypeCheck": false, %s "rocketMQClusterName": "lab", "namesrvAddr": "%s", "grpcServerPort": %d, "remotingListenPort": %d,
                  "localServeAddr": "127.0.0.1"}
-                """.formatted(members, nameServer, port, TestPorts.reserve()));
+                """.formatted(members, nameServer, port, remotingPort));
         ChildJvm child = ChildJvm.start(
                 new ChildJvm.Launch(
                         home,
