@@ -43,8 +43,8 @@ public record QueueOffer(
         return queues >= 0;
     }
 
-    /** An earlier release gathers for any number of processes. */
+    /** An earlier release gathers for any number of processes, and the owner cannot declare anything until it is upgraded. */
     Gathering gathering() {
-        return senders != null ? senders.gathering : hasRoutedProducers ? Gathering.ONE_PROCESS : Gathering.NO_PROCESS;
+        return senders != null ? senders.gathering : hasRoutedProducers ? Gathering.ALWAYS : Gathering.NO_PROCESS;
     }
 }

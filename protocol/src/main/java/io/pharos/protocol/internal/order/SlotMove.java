@@ -44,7 +44,7 @@ public record SlotMove(
 
         LAST_STEP,
 
-        /** The slots of a group that restarts stay with the others until the writable queues change. */
+        /** The keys of a group that restarts stay with the others until the writable queues change, and then gather again. */
         PARKED
     }
 

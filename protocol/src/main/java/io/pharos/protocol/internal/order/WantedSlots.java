@@ -235,13 +235,14 @@ public record WantedSlots(
 
     private Optional<SlotMove> stepTo(Slots target, long nowMillis) {
         if (gathers() && !target.routeText().equals(current.routeText())) {
-            boolean parks =
-                    limits.intent() == Intent.RESTART && !target.owners().containsAll(current.owners());
+            boolean restarts = limits.intent() == Intent.RESTART;
+            boolean parks = restarts && !target.owners().containsAll(current.owners());
             Optional<Slots> listed = !mayPublishOrderConf()
                     ? Optional.empty()
                     : parks ? confined() : new Detour(target, hubs()).stepFrom(current);
             Slots to = listed.orElseGet(() -> throughOneQueue(target));
-            Kind kind = to.equals(target) ? Kind.LAST_STEP : parks && listed.isPresent() ? Kind.PARKED : Kind.STEP;
+            boolean isLast = to.equals(target) || (parks && listed.isPresent());
+            Kind kind = !isLast ? Kind.STEP : restarts ? Kind.PARKED : Kind.LAST_STEP;
             return Optional.of(move(to, kind, listed.isPresent(), nowMillis));
         }
         boolean waits = senders().anyMatch(Senders::hasTransactions);
