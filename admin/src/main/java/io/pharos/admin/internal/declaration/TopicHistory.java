@@ -77,7 +77,7 @@ public final class TopicHistory {
         }
     }
 
-    /** Raises the number of queues. The masters move the keys afterwards, so that no start waits for that. */
+    /** Raises the number of queues. The masters finish a slow move of keys afterwards, so that no start waits for it. */
     public void addQueues(int queues) {
         TopicChange change = new TopicChange(queues, queues, null, null, Map.of());
         admin.change(() -> new TopicAdmin(admin.client(), false).updateAsConfirmed(admin.scope(), topic, change));

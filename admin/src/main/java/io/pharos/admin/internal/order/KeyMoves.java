@@ -38,6 +38,7 @@ public final class KeyMoves {
     /** A longer move waits for routes. */
     private static final Duration QUICK_MOVE = Duration.ofSeconds(3);
 
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SLOW_POLL = Duration.ofMillis(700);
 
     private final AdminClient client;
@@ -51,7 +52,7 @@ public final class KeyMoves {
         this(client, true);
     }
 
-    /** {@code waits} is false for an application's start, which only opens queues, and leaves their keys to the masters. */
+    /** {@code waits} is false for an application's start, which only opens queues. It waits until sends use them, but for no route, transaction or backlog. */
     public KeyMoves(AdminClient client, boolean waits) {
         this.waits = waits;
         this.client = client;
@@ -201,11 +202,13 @@ public final class KeyMoves {
     }
 
     private void await(List<TopicSlots> topics, Limits limits, Goal goal) {
+        Poller poller = client.poller();
         if (!waits) {
-            topics.forEach(topic -> topic.send(limits));
+            var unused = poller.until(
+                    START_TIMEOUT,
+                    () -> topics.stream().allMatch(topic -> topic.advance(limits, goal) || topic.isInStep()));
             return;
         }
-        Poller poller = client.poller();
         Optional<TopicSlots> pending = poller.until(QUICK_MOVE, () -> poll(topics, limits, goal), Optional::isEmpty);
         if (pending.isPresent()) {
             pending = poller.until(

@@ -422,6 +422,11 @@ final class TopicSlots {
                                 >= routeSeconds());
     }
 
+    /** Whether the masters wait for routes or transactions. */
+    boolean isInStep() {
+        return current().anyMatch(status -> status.phase() == GetSlots.Phase.OPEN);
+    }
+
     private boolean hasRoutedProducers() {
         return statuses().anyMatch(status -> status.producers().contains(GetSlots.Placement.ROUTE));
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.order.KeyMoves;
+import io.pharos.app.fixture.ManualPage;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.broker.feature.internal.Feature;
@@ -310,6 +311,18 @@ class ProducerKindsTest {
         running.join();
 
         assertThat(status().kind()).isEqualTo(SlotMove.Kind.STEP);
+    }
+
+    @Test
+    void guideDeclaresThatEachKeyStaysWithOneProcess() throws Exception {
+        cluster.ok("topic create orders -q 1");
+        String script = new ManualPage("operations/order.md")
+                .blocks("Producers that follow routes", "sh")
+                .get(0);
+
+        cluster.ok(script.strip().substring("pharos ".length()));
+
+        assertThat(status().offer().senders().gathering()).isEqualTo(Gathering.ALWAYS);
     }
 
     @Test
