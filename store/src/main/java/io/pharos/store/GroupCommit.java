@@ -111,12 +111,25 @@ final class GroupCommit {
             if (previous != null && previous != staging.segment()) {
                 previous.sync();
             }
-            staging.write();
+            write(staging);
             previous = staging.segment();
         }
         writer.tracker().writtenTo(group.end());
         if (previous != null) {
             previous.sync();
         }
+    }
+
+    /** Records have their offsets by now, so those of consumers can only be written together with the sends before them. */
+    private void write(WriteBuffer staging) throws IOException {
+        log.reserve().run(() -> {
+            try {
+                staging.write();
+            } catch (IOException failure) {
+                // Until the next check of the disk, further sends would use up the reserve.
+                writer.refuse(writer.unavailable(failure));
+                throw failure;
+            }
+        });
     }
 }

@@ -172,15 +172,6 @@ final class LogWriter {
         return append(records, wait, Exemption.NONE);
     }
 
-    /** The refusals that do not apply to an append. */
-    enum Exemption {
-        NONE,
-        /** For broker state. */
-        DISK_USAGE,
-        /** For the record of state that must be the last in the log. */
-        DISK_USAGE_AND_FENCE
-    }
-
     CompletableFuture<Appended> append(PendingRecords records, boolean wait, Exemption exemption) {
         refuseIfNeeded(exemption);
         admit();
@@ -196,7 +187,7 @@ final class LogWriter {
                 // The topic was just deleted, so the message starts a new queue.
                 queue = queueOf(records);
             }
-            future = tracker.track(queue, write(records, queue), wait);
+            future = tracker.track(queue, write(records, queue, exemption), wait);
             end = log.end();
         } catch (IOException failure) {
             // Nothing has changed, and the next append may succeed.
@@ -234,14 +225,15 @@ final class LogWriter {
     }
 
     private void writeRaw(RawBatch batch) throws IOException {
-        Segment segment = log.segmentFor(batch.offset());
+        // A replica cannot choose among its master's records.
+        Segment segment = log.reserve().supply(() -> log.segmentFor(batch.offset()));
         int size = batch.bytes().remaining();
         if (settings.syncFlush()) {
             WriteBuffer staging = stagingFor(segment, batch.offset(), size);
             staging.bytes().put(staging.index(batch.offset()), batch.bytes(), 0, size);
             complete(staging, size);
         } else {
-            segment.writeOrClear(batch.bytes().duplicate(), segment.index(batch.offset()));
+            log.reserve().run(() -> segment.writeOrClear(batch.bytes().duplicate(), segment.index(batch.offset())));
         }
         try {
             for (MessageRecord record : batch.records()) {
@@ -373,7 +365,7 @@ final class LogWriter {
         return new StoreRefused(StoreRefused.Reason.CLOSED, "the store is stopping; send to another broker");
     }
 
-    private StoreRefused unavailable(IOException failure) {
+    StoreRefused unavailable(IOException failure) {
         return new StoreRefused(
                 StoreRefused.Reason.UNAVAILABLE,
                 "the log in " + settings.commitLog() + " cannot be written: " + failure
@@ -421,6 +413,12 @@ final class LogWriter {
         } finally {
             lock.unlock();
         }
+    }
+
+    private Appended write(PendingRecords records, ConsumeQueue queue, Exemption exemption) throws IOException {
+        return exemption == Exemption.NONE
+                ? write(records, queue)
+                : log.reserve().supply(() -> write(records, queue));
     }
 
     private Appended write(PendingRecords records, ConsumeQueue queue) throws IOException {

@@ -7,6 +7,7 @@ import io.pharos.store.internal.batch.BatchPolicy;
 import io.pharos.store.internal.batch.PlainBatch;
 import io.pharos.store.internal.batch.SentBatch;
 import io.pharos.store.internal.batch.StoredBody;
+import io.pharos.store.internal.file.DiskReserve;
 import io.pharos.store.internal.file.DiskSpace;
 import io.pharos.store.internal.log.CommitLog;
 import io.pharos.store.internal.log.PendingRecords;
@@ -240,14 +241,28 @@ public final class MessageStore implements AutoCloseable {
         return reader.batches().usedBytes();
     }
 
-    /** Stores a record of broker state. As {@link #append} with waiting, but accepted above the disk usage limit. */
+    /** Stores a record of broker state. As {@link #append} with waiting, but accepted on a full disk. */
     public CompletableFuture<Appended> appendState(Message message) {
-        return writer.append(encoding().singles(List.of(message)), true, LogWriter.Exemption.DISK_USAGE);
+        return writer.append(encoding().singles(List.of(message)), true, Exemption.DISK_USAGE);
     }
 
     /** As {@link #appendState}, while a master's log is fenced, so that no other record can follow. Not part of the public API. */
     public CompletableFuture<Appended> appendLastState(Message message) {
-        return writer.append(encoding().singles(List.of(message)), true, LogWriter.Exemption.DISK_USAGE_AND_FENCE);
+        return writer.append(encoding().singles(List.of(message)), true, Exemption.DISK_USAGE_AND_FENCE);
+    }
+
+    /**
+     * Stores a copy of a message that a consumer could not get past otherwise, such as a dead letter. As {@link #append}, but
+     * accepted on a full disk while the reserve can spare it. Not part of the public API.
+     */
+    public CompletableFuture<Appended> appendCopy(Message message, boolean wait) {
+        PendingRecords copy = encoding().singles(List.of(message));
+        return writer.append(copy, wait, reserve().canSpare(copy.size(0)) ? Exemption.DISK_USAGE : Exemption.NONE);
+    }
+
+    /** The disk space that is kept for consumers. Not part of the public API. */
+    public DiskReserve reserve() {
+        return log.reserve();
     }
 
     /** The result of a readable record's append, with the state of its replication as it is now. */

@@ -249,6 +249,7 @@ final class Retention {
             readFirstMillis();
             DiskSpace.Use ofLog = disk.of(store.commitLog());
             use = ofLog;
+            log.reserve().grow(log.end() - log.start(), ofLog);
             percent = Math.max(ofLog.percent(), disk.of(store.root()).percent());
         } catch (IOException failure) {
             if (percent >= 0) {

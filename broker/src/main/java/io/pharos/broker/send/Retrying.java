@@ -219,6 +219,9 @@ public final class Retrying {
         if (topic != null) {
             return storeIn.apply(topic);
         }
+        if (!dead) {
+            StoreResponses.checkWritable(store);
+        }
         int queues = dead ? 1 : groups.of(request.group()).queues();
         return CompletableFuture.supplyAsync(() -> findOrCreate(name, queues, host), creating)
                 .thenCompose(storeIn);
@@ -233,15 +236,15 @@ public final class Retrying {
         if (known != null) {
             return known;
         }
-        StoreResponses.checkWritable(store);
         return newTopics.create(host, () -> topics.createForRetry(name, queues));
     }
 
     private CompletionStage<Reply> store(SendBack request, MessageRecord record, Message copy, boolean dead) {
         try {
             // The consumer moves past the message once it gets the response, so the copy must be as durable as a new
-            // message.
-            return store.append(copy, true).handle((appended, failure) -> {
+            // message. A full disk refuses a retry, which would wait for space, so that the client repeats it instead.
+            var append = dead ? store.appendCopy(copy, true) : store.append(copy, true);
+            return append.handle((appended, failure) -> {
                 Appended stored = StoreResponses.outcome(appended, failure);
                 if (!stored.replicated()) {
                     throw new RequestFailed(
@@ -297,6 +300,7 @@ public final class Retrying {
         if (isPaused) {
             throw refusalInPause(groupOf(request));
         }
+        StoreResponses.checkWritable(store);
         TopicConfig topic = findOrCreate(name, 1, message.bornHost().address());
         writability.checkTopic(topic);
         return new Message(

@@ -260,6 +260,11 @@ public final class StateLog implements StateWriter, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Appended> appendCopy(Message message) {
+        return track(() -> store.appendCopy(message, false));
+    }
+
+    @Override
     public CompletableFuture<Appended> appendUnapplied(Message message, boolean wait) {
         return inRange(() -> store.append(message, wait));
     }

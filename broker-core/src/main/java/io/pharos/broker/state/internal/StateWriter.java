@@ -12,8 +12,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface StateWriter {
     /**
-     * Appends a state record for {@link StateComponent#apply}, after {@link #requireLevel}. Accepted above the disk usage
-     * limit too.
+     * Appends a state record for {@link StateComponent#apply}, after {@link #requireLevel}. Accepted on a full disk too.
      */
     CompletableFuture<Appended> commit(StateComponent component, byte[] change);
 
@@ -37,6 +36,11 @@ public interface StateWriter {
      * @param wait whether to wait for a synchronous flush and for synchronous slaves
      */
     CompletableFuture<Appended> append(Message message, boolean wait);
+
+    /** As {@link #append} without waiting, for a copy that consumers need; see {@link io.pharos.store.MessageStore#appendCopy}. */
+    default CompletableFuture<Appended> appendCopy(Message message) {
+        return append(message, false);
+    }
 
     /**
      * As {@link #append}, but completes like a plain send, a few milliseconds before the record is applied. Such records

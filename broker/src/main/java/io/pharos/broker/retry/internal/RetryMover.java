@@ -319,7 +319,7 @@ public final class RetryMover implements PopListener, MasterService {
                     .map(copier)
                     .toList();
             CompletableFuture<?>[] appended =
-                    copies.stream().map(copy -> sources.log.append(copy, false)).toArray(CompletableFuture<?>[]::new);
+                    copies.stream().map(sources.log::appendCopy).toArray(CompletableFuture<?>[]::new);
             return found.next() > from ? new Move(source, from, found.next(), CompletableFuture.allOf(appended)) : null;
         } finally {
             found.release();

@@ -3,6 +3,7 @@ package io.pharos.store.internal.log;
 import io.pharos.base.FileOps;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
+import io.pharos.store.internal.file.DiskReserve;
 import io.pharos.store.internal.file.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommitLog implements AutoCloseable {
     private final Path directory;
     private final int segmentBytes;
+    private final DiskReserve reserve;
 
     /** In ascending order without gaps; replaced as a whole. */
     private volatile Segment[] segments;
@@ -32,6 +34,7 @@ public final class CommitLog implements AutoCloseable {
         this.directory = directory;
         this.segmentBytes = segmentBytes;
         this.segments = segments;
+        reserve = new DiskReserve(directory, segmentBytes);
     }
 
     /**
@@ -132,6 +135,10 @@ public final class CommitLog implements AutoCloseable {
 
     public int segmentBytes() {
         return segmentBytes;
+    }
+
+    public DiskReserve reserve() {
+        return reserve;
     }
 
     /** The segments in ascending order. The caller must not change the array. */
@@ -299,6 +306,7 @@ public final class CommitLog implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        reserve.close();
         for (Segment segment : segments) {
             segment.close();
         }

@@ -213,6 +213,30 @@ public final class Segment {
         return tryRead(file -> fill(file, into.position(begin), at));
     }
 
+    /**
+     * Returns the index after the last byte of a range that may not be zero, or the start of the range. It uses system calls,
+     * because reading unwritten space through the mapping needs free space on some file systems.
+     */
+    public int endOfData(int from, int to) {
+        ByteBuffer part = ByteBuffer.allocateDirect(ZEROS.capacity());
+        for (int end = to; end > from; end -= part.capacity()) {
+            int bytes = Math.min(part.capacity(), end - from);
+            try {
+                fill(readFile.open(file), part.clear().limit(bytes), end - bytes);
+            } catch (IOException unreadable) {
+                return end;
+            }
+            if (part.flip().mismatch(ZEROS.slice(0, part.limit())) >= 0) {
+                int last = part.limit();
+                while (part.get(last - 1) == 0) {
+                    last--;
+                }
+                return end - bytes + last;
+            }
+        }
+        return from;
+    }
+
     /** A read from the file. */
     @FunctionalInterface
     private interface ReadOperation {

@@ -202,7 +202,7 @@ final class Recovery {
         }
         ByteBuffer map = segment.map();
         int from = segment.index(corrupt) + 1;
-        int to = (int) Math.min((long) from + LOOK_AHEAD, segment.size() - RecordFormat.SMALLEST);
+        int to = Math.min(endOfData(segment, from), segment.size() - RecordFormat.SMALLEST);
         for (int index = from; index < to; index++) {
             int magic = map.getInt(index + RecordFormat.MAGIC_AT);
             if (magic == 0) {
@@ -247,12 +247,15 @@ final class Recovery {
     /** Reports a torn write. Its first bytes may not have reached the disk, so the whole searched range is checked. */
     private void reportTorn(Segment segment, long at) {
         int from = segment.index(at);
-        int to = (int) Math.min((long) from + LOOK_AHEAD, segment.size());
-        for (int index = from; index < to; index++) {
-            if (segment.map().get(index) != 0) {
-                report.add("the log ended with an unfinished record at offset " + at + ", which is truncated");
-                return;
-            }
+        if (endOfData(segment, from) > from) {
+            report.add("the log ended with an unfinished record at offset " + at + ", which is truncated");
         }
+    }
+
+    /** The index after the last data that a search from an index could find. */
+    private static int endOfData(Segment segment, int from) {
+        // The magic number of a record at the end of the range lies after it.
+        int magicEnd = RecordFormat.MAGIC_AT + Integer.BYTES;
+        return segment.endOfData(from, (int) Math.min((long) from + LOOK_AHEAD + magicEnd, segment.size()));
     }
 }

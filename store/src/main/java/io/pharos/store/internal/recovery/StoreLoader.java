@@ -93,6 +93,7 @@ public final class StoreLoader {
 
     private Opened open(CommitLog log) throws IOException {
         refuseWithoutLog(log);
+        log.reserve().open();
         Checkpoint found = Checkpoint.read(settings.root().resolve("checkpoint"));
         Checkpoint checkpoint = found == null ? Checkpoint.UNKNOWN : found;
         Manifest manifest = new Manifest(settings.root(), FileOps.system());

@@ -54,7 +54,7 @@ public final class OffsetsFeature implements Feature {
         queues = new StoreQueues(storage.store(), topics);
         offsets = Offsets.open(
                 config.get().configFolder().resolve("consumerOffset.json"),
-                FileOps.system(),
+                new JournalFileOps(FileOps.system(), storage.store().reserve()),
                 queues,
                 context.clock(),
                 context.memory().heapBytes() / HEAP_PER_OFFSET,
