@@ -157,10 +157,8 @@ public final class Groups {
      */
     public void delete(String group) {
         String cluster = session.scope().cluster();
-        Session.requireSuccess(session
-                .runChange(() ->
-                        NameCleanup.ofGroup(session.client(), cluster, group).after(groups.delete(cluster, group)))
-                .stream());
+        Session.requireSuccess(
+                session.runChange(() -> NameCleanup.deleteGroup(session.client(), cluster, group)).stream());
     }
 
     /**

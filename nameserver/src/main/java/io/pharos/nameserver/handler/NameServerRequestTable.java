@@ -234,7 +234,13 @@ public final class NameServerRequestTable {
             add(table, LiftFence.SPEC, LiftFence::brokerName, fences::lift);
             add(table, ChangeBrokerRoster.SPEC, ChangeBrokerRoster::brokerName, answering(membership::change));
             table.on(admin, PutKvConfig.SPEC, notes.checked(check, admin, store));
-            add(table, DeleteKvConfig.SPEC, request -> null, answering(store::delete));
+            table.on(
+                    admin,
+                    DeleteKvConfig.SPEC,
+                    check.before(
+                            admin,
+                            request -> notes.targetOfUnfinished(request.namespace(), request.key()),
+                            answering(store::delete)));
             add(table, UpdateNamesrvConfig.SPEC, request -> null, answering(settings::update));
             return table;
         }

@@ -17,9 +17,11 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a user that may change a topic or group note that change for a broker group that is down. See {@link NoteKeys#changed}. Thread-safe. */
+/** Lets a user that may change a topic or group note that change. See {@link NoteKeys#changed} and {@link NoteKeys#unfinished}. Thread-safe. */
 final class NoteTargets {
     /** Such users must not fill the store. */
     private static final int MAX_NOTES = 2_000;
@@ -28,6 +30,8 @@ final class NoteTargets {
     private static final int RESERVE_START = 1_000;
 
     private static final int RESERVE_PER_USER = 100;
+
+    private static final Pattern KEY = Pattern.compile("(TOPIC|GROUP):([^:]+)(:[0-9a-f-]{36})?");
 
     private final KvStore kv;
     private final RosterService roster;
@@ -62,16 +66,22 @@ final class NoteTargets {
 
     private Target targetOf(PutKvConfig request, String user) {
         String topic = topicOf(request.key());
-        if (topic == null
-                || Names.topicProblem(topic) != null
-                || !request.value().matches("[0-9]{1,15}")
-                || !fits(request, user)) {
+        if (topic == null || !request.value().matches("[0-9]{1,15}") || !fits(request, user)) {
             return Target.EVERYTHING;
         }
         return roster.missing().stream()
                 .filter(group -> NoteKeys.changed(group.name()).equals(request.namespace()))
                 .map(group -> new Target(group.cluster(), null, topic))
                 .findFirst()
+                .orElseGet(() -> targetOfUnfinished(request.namespace(), request.key()));
+    }
+
+    /** What a note of an unfinished change concerns. Any other key concerns everything. */
+    Target targetOfUnfinished(String namespace, String key) {
+        String topic = topicOf(key);
+        return NoteKeys.clusterOfUnfinished(namespace)
+                .filter(cluster -> topic != null && roster.hasCluster(cluster))
+                .map(cluster -> new Target(cluster, null, topic))
                 .orElse(Target.EVERYTHING);
     }
 
@@ -88,10 +98,11 @@ final class NoteTargets {
 
     /** A retry topic has the rights of its group. */
     private static @Nullable String topicOf(String key) {
-        String name = key.substring(key.indexOf(':') + 1);
-        if (key.equals(NoteKeys.of(CatalogKind.GROUP, name))) {
-            return Names.RETRY + name;
+        Matcher parts = KEY.matcher(key);
+        if (!parts.matches()) {
+            return null;
         }
-        return key.equals(NoteKeys.of(CatalogKind.TOPIC, name)) ? name : null;
+        String topic = (parts.group(1).equals(CatalogKind.GROUP.name()) ? Names.RETRY : "") + parts.group(2);
+        return Names.topicProblem(topic) == null ? topic : null;
     }
 }

@@ -341,6 +341,10 @@ public final class RosterService {
                 .toList();
     }
 
+    public boolean hasCluster(String name) {
+        return roster.groups().stream().anyMatch(group -> group.cluster().equals(name));
+    }
+
     public List<BrokerRoster.Duplicate> duplicates() {
         return duplicates.all();
     }

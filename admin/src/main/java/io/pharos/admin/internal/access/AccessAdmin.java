@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
@@ -29,6 +30,7 @@ import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -182,19 +184,20 @@ public final class AccessAdmin {
     public List<Outcome> delete(Scope scope, String name) {
         Survey<Boolean> found =
                 Survey.of(client, scope, broker -> find(broker, name).isPresent());
-        if (!found.value().containsValue(true)) {
+        ResumableChange deletion = ResumableChange.of(found, NoteKeys.of(CatalogKind.USER, name));
+        if (!found.value().containsValue(true) && !deletion.isUnfinished()) {
             found.requireComplete();
             throw AdminException.notFound(
                     "user", name, List.of(), "see 'pharos user list'; accounts in files are removed there");
         }
-        return change(
+        return deletion.run(() -> change(
                 found,
                 name,
                 (broker, exists) -> Step.call(
                                 broker,
                                 UserRequest.of(UserRequest.Kind.DELETE, name),
                                 exists ? "deleted" : "does not exist")
-                        .verifiedBy(() -> find(broker, name).isEmpty()));
+                        .verifiedBy(() -> find(broker, name).isEmpty())));
     }
 
     /** An entry adds its actions to an existing one with the same decision and addresses, and replaces any other. */
@@ -283,21 +286,23 @@ public final class AccessAdmin {
                 client,
                 scope,
                 broker -> Optional.ofNullable(find(BrokerUsers.of(broker).entries(user), policy, resource)));
-        if (found.value().values().stream().allMatch(Optional::isEmpty)) {
+        ResumableChange revocation =
+                ResumableChange.of(found, NoteKeys.of(CatalogKind.USER, user, List.of(user, policy, resource)));
+        if (found.value().values().stream().allMatch(Optional::isEmpty) && !revocation.isUnfinished()) {
             found.requireComplete();
             throw new AdminException(
                     AdminException.Kind.NOT_FOUND,
                     user + " has no " + policy.toString().toLowerCase(Locale.ROOT) + " entry for " + resource
                             + "; see 'pharos acl list', or restrict a wider entry with 'pharos acl deny'");
         }
-        return change(
+        return revocation.run(() -> change(
                 found,
                 user,
                 (broker, entry) -> Step.call(
                                 broker,
                                 new DeleteAcl(user, policy, resource),
                                 entry.map(removed -> "removed " + removed).orElse("had no such entry"))
-                        .verifiedBy(() -> find(BrokerUsers.of(broker).entries(user), policy, resource) == null));
+                        .verifiedBy(() -> find(BrokerUsers.of(broker).entries(user), policy, resource) == null)));
     }
 
     public Partial<List<Decision>> check(Scope scope, CheckAccess question) {

@@ -8,6 +8,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -45,21 +46,29 @@ public final class NameCleanup {
 
     /** Deletes a topic, and then its leftovers. */
     public static List<Outcome> deleteTopic(AdminClient client, @Nullable String cluster, String topic) {
-        TopicAdmin topics = new TopicAdmin(client);
         // Another cluster under the same name servers has rights of its own.
-        String owner = topics.locate(new Scope(cluster, List.of()), topic)
-                .value()
-                .keySet()
-                .iterator()
-                .next()
-                .ref()
-                .cluster();
-        return new NameCleanup(
-                        client, owner, Set.of(AclResource.of(AclResource.Type.TOPIC, topic)), QuotaSubject.topic(topic))
-                .after(topics.delete(cluster, topic));
+        return new TopicAdmin(client)
+                .delete(
+                        cluster,
+                        topic,
+                        (owner, deletion) -> new NameCleanup(
+                                        client,
+                                        owner,
+                                        Set.of(AclResource.of(AclResource.Type.TOPIC, topic)),
+                                        QuotaSubject.topic(topic))
+                                .after(deletion));
     }
 
-    public static NameCleanup ofGroup(AdminClient client, @Nullable String cluster, String group) {
+    /** Deletes a group, and then its leftovers. */
+    public static List<Outcome> deleteGroup(AdminClient client, @Nullable String cluster, String group) {
+        return new GroupAdmin(client)
+                .delete(
+                        cluster,
+                        group,
+                        deletion -> ofGroup(client, cluster, group).after(deletion));
+    }
+
+    private static NameCleanup ofGroup(AdminClient client, @Nullable String cluster, String group) {
         return new NameCleanup(
                 client,
                 cluster,
@@ -70,7 +79,7 @@ public final class NameCleanup {
     }
 
     /** Runs after a deletion, unless that has failed. Returns its outcomes, and one for each group that had leftovers. */
-    public List<Outcome> after(List<Outcome> deletion) {
+    private List<Outcome> after(List<Outcome> deletion) {
         List<Outcome> outcomes = new ArrayList<>(deletion);
         if (deletion.stream().allMatch(Outcome::ok)) {
             Survey<BrokerRef> groups = Survey.of(client, scope, BrokerClient::ref);

@@ -102,11 +102,18 @@ public final class FenceAdmin {
         checkTarget(broker, topic);
         Partial<Map<String, Boolean>> present =
                 client.gather(client.nameServers(), address -> mayHave(address, broker, topic));
-        if (!present.value().containsValue(true)) {
+        ResumableChange lift = ResumableChange.ofNameServers(
+                client,
+                present.value().keySet(),
+                "fence",
+                requireNonNullElse(broker, ""),
+                requireNonNullElse(topic, ""));
+        if (!present.value().containsValue(true) && !lift.isUnfinished()) {
             present.requireComplete();
             throw new AdminException(AdminException.Kind.NOT_FOUND, "there is no such fence; see 'pharos fence list'");
         }
-        return ChangeExecutor.run(ChangePlan.onNameServers(client, address -> lifting(address, broker, topic)));
+        return lift.run(
+                () -> ChangeExecutor.run(ChangePlan.onNameServers(client, address -> lifting(address, broker, topic))));
     }
 
     /** Lifts a drain's fence wherever it is. */

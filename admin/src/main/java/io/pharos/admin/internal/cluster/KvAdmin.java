@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,19 @@ public final class KvAdmin {
                 new DeleteKvConfig(namespace, key),
                 "deleted",
                 address -> !table(address, namespace).containsKey(key));
+    }
+
+    /** Returns the deletion of a key. Throws as {@link #get} does, unless an earlier deletion is unfinished. */
+    public Supplier<List<Outcome>> planDeletion(String namespace, String key) {
+        checkNotBlank(namespace, key);
+        Map<String, Map<String, String>> tables = client.gather(
+                        client.nameServers(), address -> table(address, namespace))
+                .value();
+        ResumableChange deletion = ResumableChange.ofNameServers(client, tables.keySet(), "kv", namespace, key);
+        if (tables.values().stream().noneMatch(table -> table.containsKey(key)) && !deletion.isUnfinished()) {
+            get(namespace, key);
+        }
+        return () -> deletion.run(() -> delete(namespace, key));
     }
 
     public Map<String, String> table(String address, String namespace) {

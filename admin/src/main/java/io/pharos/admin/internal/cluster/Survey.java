@@ -55,7 +55,11 @@ public record Survey<T>(Roster members, Scope scope, Map<BrokerClient, T> value,
      */
     public static <T> Survey<T> locate(
             AdminClient client, Scope scope, String type, String name, Function<BrokerClient, Map<String, T>> table) {
-        Survey<Map<String, T>> tables = of(client, scope, table);
+        return locate(of(client, scope, table), type, name);
+    }
+
+    /** The same in tables that were read before. */
+    public static <T> Survey<T> locate(Survey<Map<String, T>> tables, String type, String name) {
         Map<BrokerClient, T> found = new LinkedHashMap<>();
         tables.value.forEach((broker, entries) ->
                 Optional.ofNullable(entries.get(name)).ifPresent(entry -> found.put(broker, entry)));

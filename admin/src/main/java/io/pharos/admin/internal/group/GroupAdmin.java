@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
@@ -23,6 +24,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.group.CheckGroupDeletion;
 import io.pharos.protocol.internal.group.ListGroupLags;
 import io.pharos.protocol.internal.network.Networks;
@@ -36,11 +38,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -233,6 +237,11 @@ public final class GroupAdmin {
 
     /** Deletes an offline group with its offsets, its retry topic and its dead letters. */
     public List<Outcome> delete(@Nullable String cluster, String group) {
+        return delete(cluster, group, outcomes -> outcomes);
+    }
+
+    /** The same with a last step, which gets the outcomes so far. A repeated deletion runs it too. */
+    public List<Outcome> delete(@Nullable String cluster, String group, UnaryOperator<List<Outcome>> cleanup) {
         ResourceNames.checkGroup(group);
         if (ResourceNames.isSystemGroup(group)) {
             throw AdminException.rejected("a system group cannot be deleted");
@@ -247,6 +256,25 @@ public final class GroupAdmin {
                 ? new CheckGroupDeletion(group)
                 : Networks.withField(new CheckGroupDeletion(group), CheckGroupDeletion.PARTIAL_FIELD, "true");
         tables.value().keySet().forEach(broker -> broker.call(check, ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
+        return deletionOf(tables, group).run(() -> cleanup.apply(delete(tables, group)));
+    }
+
+    private static ResumableChange deletionOf(Survey<?> brokers, String group) {
+        return ResumableChange.of(brokers, NoteKeys.of(CatalogKind.GROUP, group));
+    }
+
+    /** As {@link #describe}, but empty if an unfinished deletion has left the group on no broker. */
+    public Partial<Optional<Group>> describeForDeletion(Scope scope, String group) {
+        ResourceNames.checkGroup(group);
+        Partial<List<Group>> found = read(scope, broker -> view(broker, group::equals), (merged, views) -> merged);
+        return !found.value().isEmpty()
+                        || deletionOf(Survey.of(client, scope, BrokerClient::ref), group)
+                                .isUnfinished()
+                ? found.map(groups -> groups.stream().findFirst())
+                : describe(scope, group).map(Optional::of);
+    }
+
+    private static List<Outcome> delete(Survey<Map<String, TopicConfig>> tables, String group) {
         List<String> ownTopics = List.of(Names.RETRY + group, Names.DEAD_LETTERS + group);
         return ChangeExecutor.run(ChangePlan.of(
                         ChangePlan.Kind.DESTRUCTIVE,
@@ -275,14 +303,14 @@ public final class GroupAdmin {
                 throw AdminException.rejected("group " + group + " has running pop consumers; stop them first");
             }
         });
-        Partial<Group> described = describe(scope, group);
+        Partial<Optional<Group>> described = describeForDeletion(scope, group);
         // The executor decides on the groups that are down.
         described
                 .ignoring(pops.members().missing(scope).stream()
                         .map(RosterEntry::name)
                         .toList())
                 .requireComplete();
-        if (!described.value().members().isEmpty()) {
+        if (described.value().filter(found -> !found.members().isEmpty()).isPresent()) {
             throw AdminException.rejected("group " + group + " has online members; stop them first");
         }
     }

@@ -6,6 +6,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
@@ -18,6 +19,8 @@ import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetLanes.Row;
 import io.pharos.protocol.internal.group.GetLanes.State;
@@ -115,10 +118,21 @@ public record LaneAdmin(AdminClient client) {
     public List<Outcome> promote(Scope scope, String lane) {
         ResourceNames.checkGroup(lane);
         Survey<GroupConfig> found = Survey.locate(client, scope, "group", lane, broker -> broker.groupsFor(lane));
+        ResumableChange promotion = ResumableChange.of(found, NoteKeys.of(CatalogKind.GROUP, lane, List.of("promote")));
         Map.Entry<BrokerClient, GroupConfig> own = found.value().entrySet().stream()
                 .filter(entry -> LaneSettings.of(entry.getValue()) != null)
                 .findFirst()
-                .orElseThrow(() -> notALane(lane));
+                .orElse(null);
+        if (own != null) {
+            return promotion.run(() -> promote(found, own));
+        } else if (!promotion.isUnfinished()) {
+            throw notALane(lane);
+        }
+        return promotion.end(ChangeExecutor.run(
+                ChangePlan.of(ChangePlan.Kind.ADDITIVE, found, (broker, config) -> Step.of(() -> "already promoted"))));
+    }
+
+    private List<Outcome> promote(Survey<GroupConfig> found, Map.Entry<BrokerClient, GroupConfig> own) {
         GroupConfig inherited =
                 LaneInheritance.keptBy(own.getValue(), own.getKey().groups()::get);
         Map<String, String> kept = new TreeMap<>(inherited.attributes());
@@ -128,7 +142,10 @@ public record LaneAdmin(AdminClient client) {
                 .filter(name -> !kept.containsKey(name))
                 .collect(Collectors.toSet());
         return new GroupAdmin(client)
-                .update(scope, lane, new GroupChange(null, inherited.consumeMessageOrderly(), kept, removed));
+                .update(
+                        found.scope(),
+                        own.getValue().name(),
+                        new GroupChange(null, inherited.consumeMessageOrderly(), kept, removed));
     }
 
     /** A change that removes {@code lane.of} keeps the inherited attributes, unless it removes or contradicts them. */

@@ -4,12 +4,15 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Repair;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
@@ -18,12 +21,14 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Drops chosen dead letters, so that they are neither listed nor resent. */
 public final class DeadLetterDrop implements Repair {
@@ -31,13 +36,16 @@ public final class DeadLetterDrop implements Repair {
 
     private final String group;
     private final Function<LetterQueue, Stream<MessageRecord>> selection;
-    private final boolean isById;
+
+    /** Null for a filter, which may always be repeated. */
+    private final @Nullable ResumableChange byId;
+
     private final Survey<List<Effect>> letters;
 
     /** Plans to drop the pending dead letters that a filter selects now. */
     public DeadLetterDrop(AdminClient client, String group, LetterFilter filter) {
         this.group = group;
-        isById = false;
+        byId = null;
         selection = queue -> queue.pending(filter);
         new DeadLetters(client).requireGroup(group);
         new TagChoice(client, group).refuseExpression(filter);
@@ -54,7 +62,6 @@ public final class DeadLetterDrop implements Repair {
     /** Plans to drop the pending dead letters with these unique keys or offset ids. Throws unless each names one. */
     public DeadLetterDrop(AdminClient client, String group, Collection<String> typed) {
         List<String> ids = TypedIds.split(typed);
-        isById = true;
         this.group = group;
         if (ids.isEmpty() || ids.size() > DropDeadLetters.MAX_OFFSETS) {
             throw AdminException.invalid("give from 1 to " + DropDeadLetters.MAX_OFFSETS + " message ids");
@@ -70,11 +77,20 @@ public final class DeadLetterDrop implements Repair {
             return !matched.isEmpty();
         });
         Survey<List<Effect>> matches = Survey.of(client, Scope.ALL, this::find);
-        for (String id : ids) {
-            if (!found.contains(TypedIds.normalize(id))) {
-                matches.requireComplete();
+        byId = ResumableChange.of(
+                matches,
+                NoteKeys.of(
+                        CatalogKind.TOPIC,
+                        Names.DEAD_LETTERS + group,
+                        wanted.stream().sorted().toList()));
+        Optional<String> missing = ids.stream()
+                .filter(id -> !found.contains(TypedIds.normalize(id)))
+                .findFirst();
+        if (missing.isPresent()) {
+            matches.requireComplete();
+            if (!byId.isUnfinished()) {
                 throw AdminException.notFound(
-                        "pending dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
+                        "pending dead letter", missing.get(), List.of(), "see 'pharos dlq list " + group + "'");
             }
         }
         letters = holders(matches);
@@ -129,12 +145,16 @@ public final class DeadLetterDrop implements Repair {
     @Override
     public List<Effect> preview() {
         return letters.value().values().stream()
-                .flatMap(effects -> (isById ? effects : summaries(effects)).stream())
+                .flatMap(effects -> (byId != null ? effects : summaries(effects)).stream())
                 .toList();
     }
 
     @Override
     public List<Outcome> apply() {
+        return byId == null ? drop() : byId.run(this::drop);
+    }
+
+    private List<Outcome> drop() {
         return ChangeExecutor.run(ChangePlan.of(
                 ChangePlan.Kind.DESTRUCTIVE,
                 letters,

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.quota;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
@@ -15,6 +16,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.quota.DeleteQuota;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.ListQuotas;
@@ -130,11 +132,17 @@ public final class QuotaAdmin {
     /** Removes some limits of a subject, or all if none is given. */
     public List<Outcome> delete(Scope scope, QuotaSubject subject, Set<Limit> limits) {
         Survey<Optional<List<Quota>>> selected = select(scope);
-        if (selected.value().values().stream().noneMatch(quotas -> has(quotas.orElse(List.of()), subject))) {
+        ResumableChange deletion = ResumableChange.of(selected, NoteKeys.of(CatalogKind.QUOTA, subject.toString()));
+        if (selected.value().values().stream().noneMatch(quotas -> has(quotas.orElse(List.of()), subject))
+                && !deletion.isUnfinished()) {
             selected.requireComplete();
             throw AdminException.notFound(
                     "quota of " + subject.kind().key(), subject.name(), List.of(), "see 'pharos quota list'");
         }
+        return deletion.run(() -> delete(selected, subject, limits));
+    }
+
+    private List<Outcome> delete(Survey<Optional<List<Quota>>> selected, QuotaSubject subject, Set<Limit> limits) {
         return ChangeExecutor.run(ChangePlan.of(
                         ChangePlan.Kind.ADDITIVE,
                         selected,

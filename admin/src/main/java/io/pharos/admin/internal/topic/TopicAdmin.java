@@ -9,6 +9,7 @@ import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
@@ -26,6 +27,7 @@ import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.internal.storage.StorageStatus;
@@ -39,6 +41,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -424,11 +428,38 @@ public final class TopicAdmin {
                 .sharing(shared));
     }
 
+    /** The brokers that have a topic. If an unfinished deletion has left it on none, all brokers of that cluster. */
+    public Survey<?> locateForDeletion(@Nullable String cluster, String topic) {
+        ResourceNames.checkTopic(topic);
+        Function<BrokerClient, Map<String, TopicConfig>> query = broker -> broker.topicsFor(topic);
+        Survey<Map<String, TopicConfig>> tables = Survey.of(client, new Scope(cluster, List.of()), query);
+        Optional<String> owner = tables.value().values().stream().anyMatch(topics -> topics.containsKey(topic))
+                ? Optional.empty()
+                : deletionOf(tables, topic).unfinishedIn();
+        return owner.isPresent()
+                ? Survey.of(tables.members(), new Scope(owner.get(), List.of()), query)
+                : Survey.locate(tables, "topic", topic);
+    }
+
+    private static ResumableChange deletionOf(Survey<?> brokers, String topic) {
+        return ResumableChange.of(brokers, NoteKeys.of(CatalogKind.TOPIC, topic));
+    }
+
     /** Deletes a topic from all brokers of its cluster, and then its route. */
     public List<Outcome> delete(@Nullable String cluster, String topic) {
-        Scope scope = new Scope(cluster, List.of());
-        Survey<TopicConfig> found = locate(scope, topic);
+        return delete(cluster, topic, (owner, outcomes) -> outcomes);
+    }
+
+    /** The same with a last step, which gets the topic's cluster and the outcomes so far. A repeated deletion runs it too. */
+    public List<Outcome> delete(
+            @Nullable String cluster, String topic, BiFunction<String, List<Outcome>, List<Outcome>> cleanup) {
+        Survey<?> found = locateForDeletion(cluster, topic);
         found.requireOneCluster();
+        String owner = found.value().keySet().iterator().next().ref().cluster();
+        return deletionOf(found, topic).run(() -> cleanup.apply(owner, delete(found, topic)));
+    }
+
+    private static List<Outcome> delete(Survey<?> found, String topic) {
         return ChangeExecutor.run(ChangePlan.of(
                         ChangePlan.Kind.DESTRUCTIVE,
                         found,

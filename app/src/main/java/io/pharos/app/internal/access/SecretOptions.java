@@ -87,7 +87,10 @@ final class SecretOptions {
         try {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         } catch (IOException failure) {
-            throw AdminException.invalid("--save needs a new file in a writable directory: " + failure);
+            throw AdminException.invalid("--save needs a new file in a writable directory: " + failure
+                    + (Files.isRegularFile(file)
+                            ? "; to finish an interrupted command, use --secret-file " + file + " instead"
+                            : ""));
         }
         Files.write(file, Json.write(json -> {
             json.writeStartObject();

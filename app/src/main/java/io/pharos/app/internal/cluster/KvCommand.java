@@ -1,6 +1,7 @@
 package io.pharos.app.internal.cluster;
 
 import io.pharos.admin.internal.cluster.KvAdmin;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
@@ -9,6 +10,7 @@ import io.pharos.app.internal.cli.Output;
 import io.pharos.app.internal.cli.Table;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -71,10 +73,10 @@ public final class KvCommand extends CommandGroup {
 
         @Override
         protected int run() throws IOException {
-            KvAdmin store = new KvAdmin(admin());
-            int nameServers = store.get(key.namespace, key.name).value().size();
-            confirm("delete " + key.name + " from " + key.namespace + " on " + nameServers + " name servers");
-            return output().outcomes(store.delete(key.namespace, key.name));
+            Supplier<List<Outcome>> deletion = new KvAdmin(admin()).planDeletion(key.namespace, key.name);
+            confirm("delete " + key.name + " from " + key.namespace + " on "
+                    + admin().nameServers().size() + " name servers");
+            return output().outcomes(deletion.get());
         }
     }
 

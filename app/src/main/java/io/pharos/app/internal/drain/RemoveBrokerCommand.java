@@ -1,6 +1,7 @@
 package io.pharos.app.internal.drain;
 
 import io.pharos.admin.internal.cluster.ClusterCatalog;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.order.KeyMoves;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -64,12 +65,17 @@ public final class RemoveBrokerCommand extends DestructiveCommand {
     }
 
     private void removeSlave(Roster roster, RosterEntry group, long id) {
-        if (id <= 0 || !group.replicas().containsKey(id)) {
+        ResumableChange removal =
+                ResumableChange.ofNameServers(admin(), roster.views().keySet(), "slave", broker, Long.toString(id));
+        if (id <= 0 || !(group.replicas().containsKey(id) || removal.isUnfinished())) {
             throw AdminException.rejected(broker + " has no slave " + id + "; see 'pharos cluster'");
         }
         if (roster.addressesOf(broker).values().stream().anyMatch(addresses -> addresses.containsKey(id))) {
             throw AdminException.rejected("slave " + id + " of " + broker + " is running; stop it first");
         }
-        roster.change(new ChangeBrokerRoster(broker, null, id));
+        removal.run(() -> {
+            roster.change(new ChangeBrokerRoster(broker, null, id));
+            return List.of();
+        });
     }
 }

@@ -8,7 +8,6 @@ import io.pharos.admin.internal.group.GroupKeys;
 import io.pharos.admin.internal.group.GroupSelection;
 import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.admin.internal.group.QueueAges;
-import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.app.internal.cli.AttributeText;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
@@ -284,19 +283,19 @@ public final class GroupCommand extends CommandGroup {
                     .describe(new Scope(cluster, List.of()), name).value().stream()
                             .skip(1)
                             .anyMatch(row -> row.group().equals(name));
-            Long lag =
-                    groups.describe(new Scope(cluster, List.of()), name).value().lag();
+            Long lag = groups.describeForDeletion(new Scope(cluster, List.of()), name)
+                    .value()
+                    .map(GroupAdmin.Group::lag)
+                    .orElse(null);
             confirm("delete group " + name + " (lag " + Objects.toString(lag, "unknown")
                     + (isLane
                             ? "; its base group gets its messages) with its offsets"
                             : ") with its offsets, retries and dead letters")
                     + (keepRights ? "" : ", its quota, and users' rights on it"));
-            List<Outcome> deleted = groups.delete(cluster, name);
             return output().outcomes(
                             keepRights
-                                    ? deleted
-                                    : NameCleanup.ofGroup(admin(), cluster, name)
-                                            .after(deleted));
+                                    ? groups.delete(cluster, name)
+                                    : NameCleanup.deleteGroup(admin(), cluster, name));
         }
     }
 }

@@ -3,7 +3,6 @@ package io.pharos.app.internal.topic;
 import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.QueueRange;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
@@ -181,7 +180,7 @@ public final class TopicCommand extends CommandGroup {
         protected int run() throws IOException {
             TopicAdmin topics = new TopicAdmin(admin());
             Set<BrokerClient> brokers =
-                    topics.locate(new Scope(cluster, List.of()), topic).value().keySet();
+                    topics.locateForDeletion(cluster, topic).value().keySet();
             confirm("delete topic " + topic + " and its messages on " + brokers
                     + (keepRights ? "" : ", with its quota and users' rights on it"));
             return output().outcomes(

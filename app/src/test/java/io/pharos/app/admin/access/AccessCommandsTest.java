@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.app.Cli;
+import io.pharos.app.fixture.LostResponses;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.broker.access.internal.feature.AccessFeature;
 import io.pharos.protocol.auth.Credential;
@@ -256,6 +257,10 @@ class AccessCommandsTest {
         assertThat(admin("fence list -o json")).contains("admin");
         cluster.ok("fence lift a" + as("operator"));
         assertThat(cluster.ok("topic delete orders --yes" + as("team"))).contains("route deleted");
+        cluster.fails("kv put PHAROS_UNFINISHED_DefaultCluster TOPIC:other 1" + as("team"));
+        cluster.ok("kv put PHAROS_UNFINISHED_DefaultCluster TOPIC:orders 1" + as("team"));
+        cluster.ok("topic delete orders --yes" + as("team"));
+        assertThat(admin("kv list PHAROS_UNFINISHED_DefaultCluster")).doesNotContain("orders");
 
         cluster.stopBroker("a");
         privateFile("servers.json", "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"s\"}]}");
@@ -367,20 +372,29 @@ class AccessCommandsTest {
     }
 
     @Test
-    void deletedNameLeavesNoRightAndNoQuota() throws Exception {
+    void deletedNameLeavesNoRightAndNoQuotaAlsoAfterAnInterruption() throws Exception {
+        LostResponses faults = new LostResponses();
         secure("a");
+        cluster.startExtendedBroker("b", faults, SECURED);
         admin("user create shop");
-        admin("acl grant shop Sub Topic:orders Topic:kept Group:workers Topic:%DLQ%workers");
+        admin("acl grant shop Sub Topic:orders Topic:kept Topic:planned Group:workers Topic:%DLQ%workers");
         admin("quota set --topic orders --messages-in 5");
         admin("topic create orders");
         admin("topic create kept");
         admin("group create workers");
 
+        faults.arm();
+        assertThat(cluster.fails("topic delete orders --yes" + as("admin"))).contains("run the command again");
+        cluster.fails("group delete workers --yes" + as("admin"));
+        faults.disarm();
         assertThat(admin("topic delete orders --yes")).contains("removed Allow Sub on Topic:orders from shop");
         admin("topic delete kept --keep-rights --yes");
         admin("group delete workers --yes");
+        assertThat(cluster.fails("topic delete planned --yes" + as("admin"))).contains("does not exist");
 
-        assertThat(admin("acl list shop")).contains("Topic:kept").doesNotContain("orders", "workers");
+        assertThat(admin("acl list shop"))
+                .contains("Topic:kept", "Topic:planned")
+                .doesNotContain("orders", "workers");
         assertThat(admin("quota list")).doesNotContain("orders");
     }
 

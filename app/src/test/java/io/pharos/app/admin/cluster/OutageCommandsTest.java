@@ -15,6 +15,7 @@ import io.pharos.admin.internal.cluster.Verdict.Status;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.app.Cli;
+import io.pharos.app.fixture.LostResponses;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.app.internal.cli.ClientCommand;
@@ -168,6 +169,7 @@ class OutageCommandsTest {
         Path declared = Files.writeString(directory.resolve("cluster.yaml"), "topics:\n  declared:\n    queues: 1\n");
         Path accounts = Files.writeString(
                 directory.resolve("acl.yml"), "accounts:\n- accessKey: imported\n  secretKey: imported-secret\n");
+        String secret = " --secret-file " + Files.writeString(directory.resolve("secret"), "a-long-secret");
         return List.of(
                 each("00100", "topic create new", on -> on.topics().containsKey("new")),
                 each("00100", "topic update orders --queues 2", on -> orders(on).readQueues() == 2),
@@ -189,7 +191,7 @@ class OutageCommandsTest {
                         "00100",
                         "quota set --topic orders --messages-in 7",
                         on -> quotas(on).contains("orders")),
-                each("00100", "user create clerk", on -> user(on, "clerk") != null),
+                each("00100", "user create clerk" + secret, on -> user(on, "clerk") != null),
                 each("00100", "user update clerk --super", on -> listed(on, "user list", "clerk super")),
                 each(
                         "00100",
@@ -338,6 +340,44 @@ class OutageCommandsTest {
             }
         }
         softly.assertAll();
+    }
+
+    /** Each kind of request is served once without a response, as if the broker or the command had been killed then. */
+    @Test
+    void interruptedChangeSucceedsWhenItIsRepeated() throws Exception {
+        LostResponses faults = new LostResponses();
+        cluster = new OperatedCluster(directory, 2);
+        b = cluster.startExtendedBroker("b", faults, SERVERS);
+        a = cluster.startExtendedBroker("a", faults, SERVERS);
+        fill();
+
+        SoftAssertions softly = new SoftAssertions();
+        for (Row row : Stream.of(changes(), removals()).flatMap(List::stream).toList()) {
+            faults.arm();
+            Cli.Result result = cluster.run(row.command);
+            while (faults.hasLostOne() && result.code() != 0) {
+                result = cluster.run(row.command);
+            }
+            faults.disarm();
+            String label = row.command + "\n" + result.all();
+            softly.assertThat(result.code()).as(label).isZero();
+            for (BrokerClient broker : row.reach == Reach.ONE ? List.of(a) : List.of(a, b)) {
+                softly.assertThat(row.effect == null || row.effect.test(broker))
+                        .as("on %s: %s", broker, label)
+                        .isTrue();
+            }
+        }
+        softly.assertAll();
+
+        cluster.ok("fence set --topic chats -y");
+        cluster.nameServer(2).stop();
+        List<String> failed = List.of("fence lift --topic chats", "kv delete flags new -y");
+        failed.forEach(cluster::fails);
+        cluster.restartNameServer(2, List.of());
+        failed.forEach(cluster::ok);
+        assertThat(cluster.ok("kv list PHAROS_UNFINISHED_DefaultCluster") + cluster.ok("kv list PHAROS_UNFINISHED_"))
+                .doesNotContain("127.0.0.1");
+        assertThat(cluster.fails("topic delete orders -y")).contains("does not exist");
     }
 
     private List<Row> table() throws IOException {

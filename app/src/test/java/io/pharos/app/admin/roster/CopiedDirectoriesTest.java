@@ -90,6 +90,26 @@ class CopiedDirectoriesTest {
         assertThat(Roster.read(original.client()).registered()).containsExactly("a");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void groupMovesToNewAddressesAndANewNameServerInAnyOrder(boolean isSlaveFirst) throws Exception {
+        String[] slave = {"brokerName=a", "brokerId=1", "brokerRole=SLAVE"};
+        production.startBroker("slave", slave);
+        for (String name : List.of("a", "slave")) {
+            await().until(() -> Files.exists(directory.resolve("production/" + name + "/last-cluster")));
+            production.stopBroker(name);
+            copy("production/" + name, "moved/" + name);
+        }
+
+        try (OperatedCluster moved = new OperatedCluster(directory.resolve("moved"), 1)) {
+            for (String name : isSlaveFirst ? List.of("slave", "a") : List.of("a", "slave")) {
+                moved.startBroker(name, name.equals("a") ? new String[0] : slave);
+            }
+            assertThat(Roster.read(moved.newClient()).clones()).isEmpty();
+            assertThat(moved.ok("consume orders --from earliest --count 1")).contains("kept");
+        }
+    }
+
     @Test
     void copiedNameServerLeadsNoChangeToProduction() throws Exception {
         production.nameServer(1).stop();

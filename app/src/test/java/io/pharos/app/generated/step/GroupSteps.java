@@ -77,8 +77,7 @@ public final class GroupSteps {
             world.stopMembers(world.model.group(group));
             world.stopPopConsumers();
             world.endPops(world.model.group(group));
-            World.succeed(NameCleanup.ofGroup(world.admin(), null, group)
-                    .after(new GroupAdmin(world.admin()).delete(null, group)));
+            World.succeed(NameCleanup.deleteGroup(world.admin(), null, group));
             world.model.deleteGroup(group);
         }
     }

@@ -23,7 +23,7 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
-import io.pharos.protocol.namesrv.PutKvConfig;
+import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
@@ -159,7 +159,7 @@ final class UserQueries {
 
     private @Nullable Denial deny(AuthorizeChange request, Account account, Connection operator) {
         String topic = request.topic();
-        if (topic != null && request.signed().command().code() != PutKvConfig.SPEC.code()) {
+        if (topic != null && request.signed().command().code() == DeleteTopic.SPEC.code()) {
             return deny(account, Resource.topic(topic), Set.of(AclAction.DELETE), operator);
         }
         boolean notesOwnChange = topic != null

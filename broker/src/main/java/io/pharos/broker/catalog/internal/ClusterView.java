@@ -2,6 +2,7 @@ package io.pharos.broker.catalog.internal;
 
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.registration.internal.feature.StoreIdentity;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.StoreId;
@@ -55,9 +56,9 @@ final class ClusterView {
         HomeCluster.Place place = new HomeCluster.Place(config.list(BrokerKeys.NAMESRV_ADDR), config.address(), peers);
         // Apache RocketMQ's name servers cannot refuse a copy, or tell a store that has moved from one.
         boolean hasRival = hasOtherMaster || (home.returnsAsCopy(place) && directory.keepsRoster());
-        if (!store.isChosen()
-                && home.isStranger(
-                        new HomeCluster.Claim(place, sources.self(), store.id()), current.values(), hasRival)) {
+        long id = config.get(ReplicationKeys.CONTROLLER_MODE) ? -1 : config.get(ReplicationKeys.BROKER_ID);
+        HomeCluster.Claim claim = new HomeCluster.Claim(place, sources.self(), id, store.id());
+        if (!store.isChosen() && home.isCopy(claim, current.values(), hasRival)) {
             isStranger = true;
             store.claimCopy();
             LOG.error("store belongs to another cluster last=[{}] reason=[{}]", home.last(), STRANGER);

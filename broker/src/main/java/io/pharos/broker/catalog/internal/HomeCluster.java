@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes a store that comes from other name servers to a cluster which has its group already, such as a staging copy with
+ * Recognizes a store that comes from other name servers to a cluster which has its replica already, such as a staging copy with
  * production's {@code namesrvAddr}. A cluster that has moved with its roster knows the store at its former address. One thread uses it.
  */
 final class HomeCluster {
@@ -48,8 +48,12 @@ final class HomeCluster {
         }
     }
 
-    /** {@code store} is null if it has no id. */
-    record Claim(Place place, String name, @Nullable String store) {}
+    /** {@code store} is null if it has no id, and {@code brokerId} is -1 if a controller assigns it. */
+    record Claim(
+            Place place,
+            String name,
+            long brokerId,
+            @Nullable String store) {}
 
     HomeCluster(Path directory) {
         file = new LocalFile<>(directory, FILE, Place.class, new Place(List.of(), ""));
@@ -75,11 +79,11 @@ final class HomeCluster {
     }
 
     /** {@code hasRival}: the cluster has or had another broker in this one's place, whatever the roster says. */
-    boolean isStranger(Claim claim, Collection<RosterEntry> roster, boolean hasRival) {
+    boolean isCopy(Claim claim, Collection<RosterEntry> roster, boolean hasRival) {
         List<RosterEntry> groups = roster.stream()
                 .filter(group -> group.state() == RosterEntry.State.MEMBER)
-                .filter(group ->
-                        group.name().equals(claim.name) || group.stores().containsValue(claim.store))
+                .filter(group -> group.stores().containsValue(claim.store)
+                        || (group.name().equals(claim.name) && group.replicas().containsKey(claim.brokerId)))
                 .toList();
         return hasMovedTo(claim.place)
                 && (hasRival || !groups.isEmpty())

@@ -82,17 +82,17 @@ class LocalFilesTest {
         "a new copy at a known address,   prod1:9876,    b,     copy:10911,      other, false",
         "a disk that has moved,           staging1:9876, b,     slave:10911,     mine,  false"
     })
-    void storeFromOtherNameServersIsAStrangerWhereItsGroupIsAnother(
-            String what, String nameServer, String name, String address, String store, boolean isStranger)
+    void storeFromOtherNameServersIsACopyWhereItsReplicaIsAnother(
+            String what, String nameServer, String name, String address, String store, boolean isCopy)
             throws IOException {
         install(HomeCluster.FILE);
         RosterEntry group = new RosterEntry(name, "c", RosterEntry.State.MEMBER, 1, new TreeMap<>())
                 .with(new TreeMap<>(Map.of(1L, address)), new TreeMap<>(Map.of(1L, store)), null);
-        Claim claim = new Claim(new Place(List.of(nameServer), "copy:10911"), "b", "mine");
+        Claim claim = new Claim(new Place(List.of(nameServer), "copy:10911"), "b", 1, "mine");
 
-        assertThat(new HomeCluster(directory).isStranger(claim, List.of(group), false))
+        assertThat(new HomeCluster(directory).isCopy(claim, List.of(group), false))
                 .as(what)
-                .isEqualTo(isStranger);
+                .isEqualTo(isCopy);
     }
 
     @Test
@@ -120,15 +120,15 @@ class LocalFilesTest {
 
     @ParameterizedTest
     @CsvSource({"old:9876, false", "staging:9876, true"})
-    void replicaFollowsItsPeerToNewNameServersUnlessItHasRunElsewhereSince(String last, boolean isStranger) {
+    void replicaFollowsItsPeerToNewNameServersUnlessItHasRunElsewhereSince(String last, boolean isCopy) {
         new HomeCluster(directory).settle(new Place(List.of("old:9876"), "slave:10911", List.of("master:10911")));
         new HomeCluster(directory).settle(new Place(List.of(last), "slave:10911", List.of()));
         RosterEntry group =
                 new RosterEntry("b", "c", RosterEntry.State.MEMBER, 1, new TreeMap<>(Map.of(0L, "master:10911")));
-        Claim claim = new Claim(new Place(List.of("new:9876"), "slave:10911", List.of("master:10911")), "b", "mine");
+        Claim claim = new Claim(new Place(List.of("new:9876"), "slave:10911", List.of("master:10911")), "b", 0, "mine");
 
-        assertThat(new HomeCluster(directory).isStranger(claim, List.of(group), false))
-                .isEqualTo(isStranger);
+        assertThat(new HomeCluster(directory).isCopy(claim, List.of(group), false))
+                .isEqualTo(isCopy);
     }
 
     /** The store has first run at b:10911 under prod1:9876. */

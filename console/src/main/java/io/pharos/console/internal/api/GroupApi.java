@@ -94,7 +94,7 @@ final class GroupApi {
     private List<Outcome> delete(Input input) {
         String cluster = input.allow("cluster").text("cluster");
         String group = input.path("group");
-        return NameCleanup.ofGroup(writer, cluster, group).after(new GroupAdmin(writer).delete(cluster, group));
+        return NameCleanup.deleteGroup(writer, cluster, group);
     }
 
     private List<Outcome> setClosed(Input input, boolean closed) {

@@ -2,6 +2,8 @@ package io.pharos.protocol.internal.catalog.kind;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -26,7 +28,31 @@ public final class NoteKeys {
     /** In {@link #STAMPS}: the last change that a member has missed, and that has no note of its own. */
     public static final String LATEST = "latest";
 
+    private static final String UNFINISHED = "PHAROS_UNFINISHED_";
+
     private NoteKeys() {}
+
+    /** The namespace of the changes that a command has begun in a cluster, and not finished. The empty name stands for the name servers. */
+    public static String unfinished(String cluster) {
+        return UNFINISHED + cluster;
+    }
+
+    /** The cluster of an {@link #unfinished} namespace; empty for any other namespace. */
+    public static Optional<String> clusterOfUnfinished(String namespace) {
+        return namespace.startsWith(UNFINISHED)
+                ? Optional.of(namespace.substring(UNFINISHED.length()))
+                : Optional.empty();
+    }
+
+    /** In {@link #unfinished}: a change of a part of a subject. Its deletion has the subject's own key. */
+    public static String of(CatalogKind kind, String name, List<?> part) {
+        return of(kind, name) + ":" + hashOf(part);
+    }
+
+    /** A key of bounded length that shows none of its parts. */
+    public static String hashOf(List<?> parts) {
+        return UUID.nameUUIDFromBytes(parts.toString().getBytes(UTF_8)).toString();
+    }
 
     /** In {@link #STAMPS}: the changes up to this time that only the group has have ended with its removal. */
     public static String removal(String brokerName) {
