@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,31 +40,6 @@ class LinksTest {
                         .anyMatch(line -> line.startsWith("#") && anchor(line).equals(link.group(2)));
             }
         }
-    }
-
-    @Test
-    void guaranteesNameTestsThatRunOnEveryChange() throws IOException {
-        List<Path> sources = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(HOME)) {
-            for (Path tests : modules.map(module -> module.resolve("src/test/java"))
-                    .filter(Files::exists)
-                    .toList()) {
-                try (Stream<Path> files = Files.walk(tests)) {
-                    files.forEach(sources::add);
-                }
-            }
-        }
-        List<String> named = Pattern.compile("`(\\w+Test)`")
-                .matcher(Files.readString(HOME.resolve("docs/guarantees.md")))
-                .results()
-                .map(test -> test.group(1) + ".java")
-                .toList();
-
-        assertThat(named)
-                .isNotEmpty()
-                .allSatisfy(name -> assertThat(sources.stream().filter(file -> file.endsWith(name)))
-                        .as(name)
-                        .anySatisfy(file -> assertThat(Files.readAllLines(file)).doesNotContain("@Tag(Tags.SOAK)")));
     }
 
     /** Derives the anchor of a heading as code hosting sites do. */

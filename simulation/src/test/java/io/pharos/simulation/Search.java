@@ -1,5 +1,6 @@
 package io.pharos.simulation;
 
+import io.pharos.simulation.rule.Excuse;
 import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.run.Run;
 import io.pharos.simulation.scenario.Generator;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +22,8 @@ final class Search {
 
     private final Duration shrinkTime;
     private final Map<String, Integer> faults = new TreeMap<>();
+    private final Map<Excuse, Integer> excuses = new EnumMap<>(Excuse.class);
+    private final Map<Excuse, Integer> excusedSeeds = new EnumMap<>(Excuse.class);
     private final long startNanos = System.nanoTime();
     private double simulatedSeconds;
     private int runs;
@@ -31,7 +35,13 @@ final class Search {
     /** Returns false after a fault. */
     boolean playSeed(long seed) throws IOException {
         Run.Result result = play(Generator.generate(seed), seed);
-        System.out.printf("seed %d: %.0f simulated seconds%n", seed, result.seconds());
+        System.out.printf(
+                "seed %d: %.0f simulated seconds, history %s%n",
+                seed, result.seconds(), result.history().digest());
+        for (Excuse excuse : Excuse.values()) {
+            excuses.merge(excuse, result.excuses().count(excuse), Integer::sum);
+            excusedSeeds.merge(excuse, Math.min(1, result.excuses().count(excuse)), Integer::sum);
+        }
         return judge("seed-" + seed, result);
     }
 
@@ -109,7 +119,7 @@ final class Search {
 
     List<String> summary() {
         double realSeconds = realTime().toMillis() / 1e3;
-        return List.of(
+        Stream<String> totals = Stream.of(
                 String.format(
                         Locale.ROOT,
                         "%d runs: %.0f simulated seconds in %.0f real ones, which is %.0f for each",
@@ -118,5 +128,9 @@ final class Search {
                         realSeconds,
                         simulatedSeconds / realSeconds),
                 "Faults: " + faults);
+        Stream<String> uses = excuses.keySet().stream()
+                .map(excuse -> "Excuse %s (%s): %d times in %d seeds"
+                        .formatted(excuse, excuse.row(), excuses.get(excuse), excusedSeeds.get(excuse)));
+        return Stream.concat(uses, totals).toList();
     }
 }

@@ -47,6 +47,9 @@ final class SimulatorChecks {
                 "a kill runs no cleanup, and releases locks", simulated(SimulatorChecks::kill),
                 "a cut link delays data, and a kill closes sockets", simulated(SimulatorChecks::network),
                 "a busy thread does not stop the others", simulated(SimulatorChecks::preemption),
+                "a power failure can lose each unflushed page", simulated(DiskChecks::powerFailure),
+                "the system writes old pages back", simulated(DiskChecks::writeBack),
+                "a disk fills to the last byte, and returns errors", simulated(DiskChecks::fullAndFailing),
                 "the seed decides the order of threads", SimulatorChecks::seeds));
     }
 

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.history.Send;
+import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
@@ -27,6 +29,7 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
 
 /** Applications with Apache RocketMQ's released Java client, which runs unchanged in the simulation. */
 final class ApacheApplications {
@@ -86,22 +89,25 @@ final class ApacheApplications {
 
     static void listen(Client client) throws MQClientException {
         DefaultMQPushConsumer consumer = consumer(client);
-        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
-            messages.forEach(message -> client.process(new String(message.getBody(), UTF_8)));
-            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
-        });
+        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> process(client, messages)
+                ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
+                : ConsumeConcurrentlyStatus.RECONSUME_LATER);
         consumer.start();
         client.keep(consumer::shutdown);
     }
 
     static void listenInOrder(Client client) throws MQClientException {
         DefaultMQPushConsumer consumer = consumer(client);
-        consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
-            messages.forEach(message -> client.process(new String(message.getBody(), UTF_8)));
-            return ConsumeOrderlyStatus.SUCCESS;
-        });
+        consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> process(client, messages)
+                ? ConsumeOrderlyStatus.SUCCESS
+                : ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT);
         consumer.start();
         client.keep(consumer::shutdown);
+    }
+
+    /** A call has one message by default. */
+    private static boolean process(Client client, List<MessageExt> messages) {
+        return client.process(new String(messages.get(0).getBody(), UTF_8));
     }
 
     private static DefaultMQPushConsumer consumer(Client client) throws MQClientException {
@@ -109,6 +115,9 @@ final class ApacheApplications {
                 new DefaultMQPushConsumer(client.reading.group, signature(), new AllocateMessageQueueAveragely());
         configure(client, consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        if (client.reading.fails) {
+            consumer.setMaxReconsumeTimes(Subscription.MAX_RETRIES);
+        }
         consumer.subscribe(client.reading.topic, "*");
         return consumer;
     }

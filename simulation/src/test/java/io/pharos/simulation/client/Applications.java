@@ -5,18 +5,24 @@ import io.pharos.simulation.cluster.Operator;
 import io.pharos.simulation.cluster.Site;
 import io.pharos.simulation.cluster.Time;
 import io.pharos.simulation.history.History;
+import io.pharos.simulation.history.MemberEvent;
 import io.pharos.simulation.history.Period;
 import io.pharos.simulation.history.Reading;
+import io.pharos.simulation.history.Subscription;
+import io.pharos.simulation.history.Subscription.Way;
 import io.pharos.simulation.internal.runtime.Machine;
 import io.pharos.simulation.internal.runtime.SimulatedProcess;
 import io.pharos.simulation.scenario.Names;
+import io.pharos.simulation.scenario.Step.Verb;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 
-/** Starts and stops the applications by their names in a scenario. A consumer's name is also its group's. */
+/** Starts and stops the applications by their names in a scenario. A consumer's group has the name of its program. */
 public final class Applications {
     /** The producer that shows how keys are spread at the end. */
     public static final String SAMPLE = "sample";
@@ -36,20 +42,30 @@ public final class Applications {
             Map.entry("apache-keyed", ApacheApplications::sendWithKeys),
             Map.entry("go-keyed", RouteFollower.GO::sendWithKeys),
             Map.entry("proxy-keyed", RouteFollower.PROXY::sendWithKeys),
+            Map.entry("http-keyed", HttpApplications::sendWithKeys),
+            Map.entry("http-keyless", HttpApplications::sendWithoutKeys),
+            Map.entry("transactions", PharosApplications::sendTransactions),
+            Map.entry("checker", PharosApplications::startChecker),
+            Map.entry("dead-letters", PharosApplications::auditDeadLetters),
             Map.entry("probe", RevokedUsers::start),
             Map.entry(SAMPLE, client -> PharosApplications.sendDistinctKeys(client, SAMPLE_KEYS)));
 
-    private static final Map<String, Consumer> CONSUMERS = Map.of(
-            "plain", new Consumer(Names.ORDERS, "", PharosApplications::listen),
-            "apache-plain", new Consumer(Names.ORDERS, "", ApacheApplications::listen),
-            "keys", new Consumer(Names.ORDERS, " --attribute key.max.inflight=1", PharosApplications::listenByPop),
-            "orderly", new Consumer(Names.ORDERS, " --ordered", PharosApplications::listenInOrder),
-            "busy", new Consumer(Names.ORDERS, " --ordered", PharosApplications::listenSlowlyInOrder),
-            "apache-orderly", new Consumer(Names.ORDERS, " --ordered", ApacheApplications::listenInOrder),
-            "polling", new Consumer(Names.ORDERS, " --ordered", PharosApplications::poll),
-            "audit-orders", new Consumer(Names.ORDERS, "", PharosApplications::listen),
-            "audit-archive", new Consumer(Names.ARCHIVE, "", PharosApplications::listen),
-            "audit-scratch", new Consumer(Names.SCRATCH, "", PharosApplications::listen));
+    private static final String BY_KEY = " --attribute key.max.inflight=1";
+    private static final String BY_QUEUE = " --ordered";
+
+    private static final Map<String, Consumer> CONSUMERS = Map.ofEntries(
+            Map.entry("plain", new Consumer(Way.PULL, "", PharosApplications::listen)),
+            Map.entry("popping", new Consumer(Way.POP, "", PharosApplications::listenByPop)),
+            Map.entry("apache-plain", new Consumer(Way.APACHE_PULL, "", ApacheApplications::listen)),
+            Map.entry("keys", new Consumer(Way.POP, BY_KEY, PharosApplications::listenByPop)),
+            Map.entry("http", new Consumer(Way.HTTP, BY_KEY, HttpApplications::work)),
+            Map.entry("orderly", new Consumer(Way.PULL, BY_QUEUE, PharosApplications::listenInOrder)),
+            Map.entry("busy", new Consumer(Way.PULL, BY_QUEUE, PharosApplications::listenSlowlyInOrder)),
+            Map.entry("apache-orderly", new Consumer(Way.APACHE_PULL, BY_QUEUE, ApacheApplications::listenInOrder)),
+            Map.entry("polling", new Consumer(Way.POLL, BY_QUEUE, PharosApplications::poll)),
+            Map.entry("audit-orders", new Consumer(Way.PULL, "", PharosApplications::audit)),
+            Map.entry("audit-archive", new Consumer(Way.PULL, "", PharosApplications::audit)),
+            Map.entry("audit-scratch", new Consumer(Way.PULL, "", PharosApplications::audit)));
 
     private static final double START_RETRY_SECONDS = 5;
     private static final int START_ATTEMPTS = 40;
@@ -59,6 +75,12 @@ public final class Applications {
     private final History history;
     private final Map<String, Running> running = new LinkedHashMap<>();
     private final Map<String, Reading> readings = new LinkedHashMap<>();
+
+    /** The words with which each application was first started. */
+    private final Map<String, List<String>> options = new LinkedHashMap<>();
+
+    private final Set<String> starting = new HashSet<>();
+    private final Set<String> crashed = new HashSet<>();
     private int processes;
 
     private interface Program {
@@ -66,7 +88,7 @@ public final class Applications {
     }
 
     /** A group that is created with options asks for order. */
-    private record Consumer(String topic, String groupOptions, Program program) {}
+    private record Consumer(Way way, String groupOptions, Program program) {}
 
     private record Running(SimulatedProcess process, Client client, Period period) {}
 
@@ -77,31 +99,40 @@ public final class Applications {
     }
 
     public void start(String name) {
-        start(name, false);
+        start(name, List.of());
     }
 
     /** Starts an application unless it runs. One whose startup fails is started again, as a supervisor would. */
-    public void start(String name, boolean sharesKeys) {
-        Consumer consumer = CONSUMERS.get(name);
-        Program program = consumer == null ? PRODUCERS.get(Names.programOf(name)) : consumer.program();
+    public void start(String name, List<String> words) {
+        String group = Names.programOf(name);
+        Consumer consumer = CONSUMERS.get(group);
+        Program program = consumer == null ? PRODUCERS.get(group) : consumer.program();
         if (program == null) {
             throw new IllegalArgumentException("there is no client '" + name + "'");
         }
-        if (consumer != null && !readings.containsKey(name)) {
-            operator.run("group create " + name + consumer.groupOptions());
-            beginReading(name);
+        options.putIfAbsent(name, words);
+        crashed.remove(name);
+        if (!starting.add(name)) {
+            return;
         }
+        if (consumer != null && !readings.containsKey(group)) {
+            boolean fails = words.contains("failing");
+            operator.run("group create " + group + consumer.groupOptions()
+                    + (fails ? " --max-retries " + Subscription.MAX_RETRIES : ""));
+            beginReading(group, fails);
+        }
+        boolean sharesKeys = options.get(name).contains("shared");
         for (int attempt = 0; attempt < START_ATTEMPTS && !running.containsKey(name); attempt++) {
-            launch(new Client(name, ++processes, sharesKeys, site, readings.get(name)), program);
+            launch(new Client(name, ++processes, sharesKeys, site, readings.get(group)), program);
         }
+        starting.remove(name);
     }
 
-    private void beginReading(String name) {
-        Consumer consumer = CONSUMERS.get(name);
-        readings.put(
-                name,
-                history.beginReading(
-                        name, consumer.topic(), !consumer.groupOptions().isEmpty()));
+    private void beginReading(String group, boolean fails) {
+        Consumer consumer = CONSUMERS.get(group);
+        String topic = group.startsWith("audit-") ? group.substring("audit-".length()) : Names.ORDERS;
+        boolean isOrdered = !consumer.groupOptions().isEmpty();
+        readings.put(group, history.beginReading(new Subscription(group, topic, consumer.way(), isOrdered, fails)));
     }
 
     private void launch(Client client, Program program) {
@@ -120,52 +151,114 @@ public final class Applications {
             Time.sleep(START_RETRY_SECONDS);
             return;
         }
+        noteEvent(client, Verb.START);
+        resume(process, client);
+    }
+
+    private void resume(SimulatedProcess process, Client client) {
         Period period = history.beginPeriod();
         if (client.reading != null) {
             client.reading.running.add(period);
+        } else if (List.of("transactions", "checker").contains(Names.programOf(client.name))) {
+            history.checkers.add(period);
         }
         running.put(client.name, new Running(process, client, period));
     }
 
+    private void noteEvent(Client client, Verb kind) {
+        if (client.reading != null) {
+            history.beginMemberEvent(client.reading, kind, client.process).endAt(history.now());
+        }
+    }
+
     public void stop(String name) {
+        crashed.remove(name);
         Running stopping = running.remove(name);
         if (stopping != null) {
             stopping.period().endAt(history.now());
+            stopping.process().thaw();
+            noteEvent(stopping.client(), Verb.STOP);
             try {
                 stopping.process().submit("stop", stopping.client().stopping()).join();
             } catch (CompletionException failure) {
                 history.note(name + " did not stop cleanly: " + failure.getCause());
             }
             stopping.process().kill();
+            noteEvent(stopping.client(), Verb.STOP);
+        }
+    }
+
+    /** Kills an application, and starts it again later. */
+    public void crash(String name, int seconds) {
+        Running victim = running.remove(name);
+        if (victim != null) {
+            victim.period().endAt(history.now());
+            victim.process().kill();
+            noteEvent(victim.client(), Verb.CRASH);
+            crashed.add(name);
+            Time.spawn(() -> {
+                Time.sleep(seconds);
+                if (crashed.contains(name)) {
+                    start(name);
+                }
+            });
+        }
+    }
+
+    /** Freezes a consumer for a time. */
+    public void hang(String name, int seconds) {
+        Running victim = running.get(name);
+        if (victim != null && !victim.process().isFrozen()) {
+            victim.period().endAt(history.now());
+            victim.process().freeze();
+            MemberEvent event = history.beginMemberEvent(victim.client().reading, Verb.HANG, victim.client().process);
+            Time.spawn(() -> {
+                Time.await(seconds, () -> !victim.equals(running.get(name)));
+                event.endAt(history.now());
+                if (victim.equals(running.get(name))) {
+                    victim.process().thaw();
+                    resume(victim.process(), victim.client());
+                }
+            });
         }
     }
 
     /** Resets a stopped group to the oldest message. If that fails, the group goes on where it was. */
-    public void replay(String name) {
-        if (readings.containsKey(name)) {
-            stop(name);
-            String topic = readings.get(name).topic;
-            if (operator.run("group reset " + name + " --topic " + topic + " --to earliest --yes")
+    public void replay(String group) {
+        Reading reading = readings.get(group);
+        if (reading != null) {
+            List.copyOf(options.keySet()).stream()
+                    .filter(name -> Names.programOf(name).equals(group))
+                    .forEach(this::stop);
+            if (operator.run("group reset " + group + " --topic " + reading.topic + " --to earliest --yes")
                     .hasSucceeded()) {
-                beginReading(name);
+                beginReading(group, reading.fails);
             }
-            start(name);
+            start(group);
         }
     }
 
-    /** Starts the consumers that the scenario has stopped. */
+    /** Stops all applications for an action, and starts them again. */
+    public void restartAround(Runnable action) {
+        List<String> names = List.copyOf(running.keySet());
+        stopAll();
+        action.run();
+        names.forEach(this::start);
+    }
+
+    /** Starts the first consumer of each group, if the scenario has stopped it. */
     public void resumeConsumers() {
         List.copyOf(readings.keySet()).forEach(this::start);
     }
 
     public void stopProducers() {
-        List.copyOf(running.keySet()).stream()
-                .filter(name -> !CONSUMERS.containsKey(name))
+        List.copyOf(options.keySet()).stream()
+                .filter(name -> !CONSUMERS.containsKey(Names.programOf(name)))
                 .forEach(this::stop);
     }
 
     public void stopAll() {
-        List.copyOf(running.keySet()).forEach(this::stop);
+        List.copyOf(options.keySet()).forEach(this::stop);
     }
 
     /** The queues of a topic that its route offers to producers now. */

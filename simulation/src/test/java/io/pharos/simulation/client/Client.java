@@ -3,9 +3,11 @@ package io.pharos.simulation.client;
 import io.pharos.client.PharosClient;
 import io.pharos.simulation.cluster.Site;
 import io.pharos.simulation.cluster.Time;
+import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
+import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
 import io.pharos.testcluster.Users;
 import java.util.ArrayDeque;
@@ -24,7 +26,8 @@ final class Client {
     /** Null for a producer. */
     final Reading reading;
 
-    private final int process;
+    final int process;
+
     private final String keyPrefix;
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private int loops;
@@ -95,10 +98,30 @@ final class Client {
         }
     }
 
-    /** Takes a little time, so that queues are read side by side. */
-    void process(String body) {
+    /** A listener's whole work. Returns whether it has succeeded. */
+    boolean process(String body) {
+        return history.sendOf(body).map(send -> process(beginDelivery(send))).orElse(true);
+    }
+
+    Delivery beginDelivery(Send send) {
+        return history.beginDelivery(reading, send, process);
+    }
+
+    /** Takes a little time, so that queues are read side by side. A failing group treats each message by its number. */
+    boolean process(Delivery delivery) {
+        int id = delivery.send.id;
+        boolean hangs = reading.fails
+                && id % 307 == 100
+                && reading.deliveriesOf(delivery.send).size() == 1;
         Time.sleep(0.002, 0.04);
-        history.processed(reading, body);
+        if (hangs) {
+            Time.sleep(Subscription.HANG_SECONDS);
+        }
+        int failures =
+                id % 61 == 7 ? Integer.MAX_VALUE : id % 37 == 5 ? Subscription.MAX_RETRIES : id % 19 == 3 ? 1 : 0;
+        boolean fails = reading.fails && reading.failuresOf(delivery.send) < failures;
+        history.finish(reading, delivery, fails);
+        return !fails;
     }
 
     Callable<Boolean> stopping() {

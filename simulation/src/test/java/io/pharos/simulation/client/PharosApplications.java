@@ -5,12 +5,18 @@ import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.message.Message;
+import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.Producer;
+import io.pharos.client.producer.Transaction;
+import io.pharos.client.producer.TransactionChecker;
 import io.pharos.simulation.cluster.Time;
+import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
+import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -52,32 +58,79 @@ final class PharosApplications {
                 .forEach(send -> client.attempt(send, sender));
     }
 
+    /** Most transactions commit. Of both kinds, every fourth is left to the checker. */
+    static void sendTransactions(Client client) {
+        Producer producer = startChecker(client);
+        client.sendWithoutKeys(Names.ORDERS, 1, send -> {
+            try (Transaction transaction = producer.begin(message(send))) {
+                boolean commits = send.id % 3 != 0;
+                client.history.sent(send, commits ? transaction.receipt().queue() : null);
+                Time.sleep(0, 0.5);
+                if (ThreadLocalRandom.current().nextInt(4) > 0) {
+                    decide(client, transaction, commits);
+                }
+            }
+        });
+    }
+
+    private static void decide(Client client, Transaction transaction, boolean commits) {
+        try {
+            if (commits) {
+                transaction.commit();
+            } else {
+                transaction.rollback();
+            }
+        } catch (PharosException leftToChecker) {
+            client.history.note(client.name + " could not end a transaction: " + leftToChecker.getMessage());
+        }
+    }
+
+    /** The history is the application's database. A transaction that has been open for a minute has died with its process. */
+    static Producer startChecker(Client client) {
+        TransactionChecker checker = message -> {
+            Send send = client.history.sendOf(message.text()).orElseThrow();
+            if (send.isAcknowledged()) {
+                return TransactionChecker.Outcome.COMMIT;
+            }
+            boolean mayBeRunning = Double.isInfinite(send.end()) && client.history.now() < send.start() + 60;
+            return mayBeRunning ? TransactionChecker.Outcome.UNKNOWN : TransactionChecker.Outcome.ROLLBACK;
+        };
+        return client.keep(client.connect()
+                .producer()
+                .group("checkout")
+                .transactionChecker(checker, Names.ORDERS)
+                .start());
+    }
+
     private static Message message(Send send) {
         return Message.of(send.topic, send.body());
     }
 
     private static Client.Sender sender(Client client, Function<Send, Message> form) {
-        Producer producer = client.keep(client.connect().producer().start());
+        Producer producer =
+                client.keep(client.connect().producer().autoCreateTopics(false).start());
         return send -> client.history.sent(send, producer.send(form.apply(send)).queue());
     }
 
     static void listen(Client client) {
-        client.keep(consumer(client).listen(message -> client.process(message.text())));
+        client.keep(consumer(client).listen(message -> process(client, message)));
     }
 
     static void listenByPop(Client client) {
-        client.keep(consumer(client).usePop(Duration.ofSeconds(30)).listen(message -> client.process(message.text())));
+        client.keep(consumer(client)
+                .usePop(Duration.ofSeconds(Subscription.INVISIBLE_SECONDS))
+                .listen(message -> process(client, message)));
     }
 
     static void listenInOrder(Client client) {
-        client.keep(consumer(client).listenInOrder(message -> client.process(message.text())));
+        client.keep(consumer(client).listenInOrder(message -> process(client, message)));
     }
 
     /** One producer with keys keeps three of its threads busy. */
     static void listenSlowlyInOrder(Client client) {
         client.keep(consumer(client).listenInOrder(message -> {
             Time.sleep(0.6);
-            client.process(message.text());
+            process(client, message);
         }));
     }
 
@@ -85,7 +138,7 @@ final class PharosApplications {
         PollConsumer consumer = client.keep(consumer(client).startPolling());
         client.repeat(0.01, () -> {
             try {
-                consumer.poll(Duration.ofSeconds(1)).forEach(message -> client.process(message.text()));
+                consumer.poll(Duration.ofSeconds(1)).forEach(message -> process(client, message));
             } catch (PharosException failure) {
                 client.history.note(client.name + " could not poll: " + failure.getMessage());
                 Time.sleep(1);
@@ -93,10 +146,53 @@ final class PharosApplications {
         });
     }
 
+    /** Notes each stored copy of a message. */
+    static void audit(Client client) {
+        client.keep(consumer(client).listen(message -> {
+            client.history
+                    .sendOf(message.text())
+                    .ifPresent(send -> send.copies.add(new Send.Copy(message.queue(), message.queueOffset())));
+            process(client, message);
+        }));
+    }
+
+    /** Notes the dead letters of all groups that fail. */
+    static void auditDeadLetters(Client client) {
+        for (Reading reading : client.history.readings) {
+            if (reading.fails && Double.isInfinite(reading.end())) {
+                client.keep(client.connect()
+                        .consumer("letters-of-" + reading.group)
+                        .subscribe("%DLQ%" + reading.group)
+                        .allowMissingTopics()
+                        .startFrom(StartPosition.EARLIEST)
+                        .listen(message -> client.history.sendOf(message.text()).ifPresent(reading.deadLetters::add)));
+            }
+        }
+    }
+
+    private static void process(Client client, ReceivedMessage message) {
+        if (message.retries() == 0) {
+            client.history.sendOf(message.text()).ifPresent(send -> send.foundIn(message.queue()));
+        }
+        if (!client.process(message.text())) {
+            throw new ListenerFailure();
+        }
+    }
+
+    /** Has no stack trace, which would fill the history. */
+    private static final class ListenerFailure extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        ListenerFailure() {
+            super("the listener fails on purpose", null, false, false);
+        }
+    }
+
     private static ConsumerBuilder consumer(Client client) {
-        return client.connect()
+        ConsumerBuilder builder = client.connect()
                 .consumer(client.reading.group)
                 .subscribe(client.reading.topic)
                 .startFrom(StartPosition.EARLIEST);
+        return client.reading.fails ? builder.maxRetries(Subscription.MAX_RETRIES) : builder;
     }
 }

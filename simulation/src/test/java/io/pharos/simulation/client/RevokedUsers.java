@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Applications whose users lose their rights, and that keep sending to each master that a route has shown them. */
 final class RevokedUsers {
@@ -32,7 +33,8 @@ final class RevokedUsers {
         List<String> nameServers = client.site.cluster.nameServerAddresses();
         RawClient routes = client.keep(new RawClient(nameServers, Names.APPLICATION_USER, Duration.ofSeconds(1)));
         client.repeat(PAUSE_SECONDS, () -> users.readRoute(routes));
-        for (String user : Names.REVOCABLE_USERS) {
+        for (String user : Stream.concat(Names.REVOCABLE_USERS.stream(), Stream.of(Names.FORMER_OWNER))
+                .toList()) {
             RawClient raw = client.keep(new RawClient(nameServers, user, PATIENCE));
             for (BrokerNode broker : client.site.cluster.brokers()) {
                 client.repeat(PAUSE_SECONDS, () -> users.trySend(raw, user, broker));
@@ -59,21 +61,25 @@ final class RevokedUsers {
         Optional<Command> revocation = client.history.commands.stream()
                 .filter(command -> command.hasSucceeded() && revokes(command.line, user))
                 .findFirst();
-        if (revocation.isPresent() && isAccepted(raw, broker)) {
+        if (revocation.isPresent()
+                && isAccepted(raw, broker, user.equals(Names.FORMER_OWNER) ? Names.SCRATCH : Names.PROBE)) {
             client.history.admissions.add(
                     new History.Admission(revocation.get(), broker.name(), broker.brokerName(), client.history.now()));
         }
     }
 
     private static boolean revokes(String line, String user) {
+        if (user.equals(Names.FORMER_OWNER)) {
+            return line.startsWith("topic delete " + Names.SCRATCH);
+        }
         return line.startsWith("user delete " + user)
                 || line.startsWith("user update " + user + " --disable")
                 || line.equals("acl revoke " + user + " Topic:" + Names.PROBE);
     }
 
-    private static boolean isAccepted(RawClient raw, BrokerNode broker) {
+    private static boolean isAccepted(RawClient raw, BrokerNode broker, String topic) {
         try {
-            raw.send(broker.address(), "producers", Names.PROBE, 0, "", "probe");
+            raw.send(broker.address(), "producers", topic, 0, "", "probe");
             return true;
         } catch (AdminException refused) {
             return false;

@@ -1,5 +1,7 @@
 package io.pharos.simulation.cluster;
 
+import io.pharos.simulation.internal.disk.Disk;
+import io.pharos.simulation.internal.runtime.Simulator;
 import io.pharos.testcluster.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +19,14 @@ public final class Disks {
             if (Files.exists(from)) {
                 Directories.copy(from, to);
             }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    static void losePower(Disk disk) {
+        try {
+            disk.losePower(Simulator.get().random().split());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

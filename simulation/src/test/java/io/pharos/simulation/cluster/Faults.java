@@ -5,6 +5,7 @@ import static io.pharos.simulation.cluster.Site.host;
 
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
+import io.pharos.simulation.internal.disk.Disk;
 import io.pharos.simulation.internal.network.Network;
 import io.pharos.simulation.internal.runtime.Machine;
 import io.pharos.simulation.internal.runtime.SimulatedProcess;
@@ -47,20 +48,25 @@ public final class Faults {
     }
 
     public void begin(Step step) {
-        List<ServerNode<?>> targets = site.find(step.word(0));
-        for (ServerNode<?> node : targets) {
+        for (ServerNode<?> node : site.find(step.word(0))) {
             if (!affects(node) && (step.verb() != Verb.RESTORE || snapshots.containsKey(node))) {
-                begin(step.verb(), node, step.number(1), inject(step, node));
-                if (step.verb() == Verb.RESTORE && targets.equals(site.find(groupOf(node)))) {
+                String peer = step.verb() == Verb.CUT && !step.word(2).startsWith("nameserver") ? step.word(2) : null;
+                Outage outage = history.beginOutage(step.verb(), node.name(), groupOf(node), Site.isMaster(node), peer);
+                begin(outage, node, step.number(1), inject(step, node));
+                if (step.verb() == Verb.RESTORE) {
                     history.rewinds.add(new History.Rewind(
-                            groupOf(node), snapshots.get(node).time(), history.now()));
+                            node.name(), groupOf(node), snapshots.get(node).time(), history.now()));
                 }
             }
         }
     }
 
-    private void begin(Verb kind, ServerNode<?> node, double seconds, Runnable repair) {
-        Fault fault = new Fault(history.beginOutage(kind, node.name(), groupOf(node)), repair);
+    private Outage outageOf(Verb kind, ServerNode<?> node) {
+        return history.beginOutage(kind, node.name(), groupOf(node), Site.isMaster(node), null);
+    }
+
+    private void begin(Outage outage, ServerNode<?> node, double seconds, Runnable repair) {
+        Fault fault = new Fault(outage, repair);
         active.put(node, fault);
         Time.spawn(() -> {
             Time.sleep(seconds);
@@ -81,9 +87,9 @@ public final class Faults {
         Machine machine = host(node).machine();
         SimulatedProcess process = host(node).process();
         switch (step.verb()) {
-            case KILL, WIPE, RESTORE -> {
+            case KILL, UNPLUG, WIPE, RESTORE -> {
                 site.kill(node);
-                replaceDirectory(step.verb(), node);
+                loseData(step.verb(), node);
                 return () -> site.boot(node);
             }
             case FREEZE -> {
@@ -91,8 +97,16 @@ public final class Faults {
                 return process::thaw;
             }
             case FILL -> {
-                machine.setDiskFull(true);
-                return () -> machine.setDiskFull(false);
+                machine.disk().fill(step.arguments().contains("all") ? 0 : Disk.TOTAL_BYTES / 50);
+                return machine.disk()::repair;
+            }
+            case BREAK -> {
+                machine.disk().fail();
+                return () -> {
+                    site.kill(node);
+                    machine.disk().repair();
+                    site.boot(node);
+                };
             }
             case COPY -> {
                 return startCopy((BrokerNode) node);
@@ -108,8 +122,12 @@ public final class Faults {
         return () -> network.heal(machine);
     }
 
-    private void replaceDirectory(Verb kind, ServerNode<?> node) {
-        if (kind != Verb.KILL) {
+    private void loseData(Verb kind, ServerNode<?> node) {
+        Disk disk = host(node).machine().disk();
+        if (kind == Verb.UNPLUG) {
+            Disks.losePower(disk);
+        } else if (kind != Verb.KILL) {
+            disk.forgetFiles();
             Disks.delete(node.directory());
         }
         if (kind == Verb.RESTORE) {
@@ -142,7 +160,7 @@ public final class Faults {
             site.kill(staging);
             copy.set("namesrvAddr=" + site.cluster.namesrvAddr());
             site.boot(copy);
-            begin(Verb.COPY, copy, step.number(1), () -> site.kill(copy));
+            begin(outageOf(Verb.COPY, copy), copy, step.number(1), () -> site.kill(copy));
         }
     }
 
@@ -168,16 +186,39 @@ public final class Faults {
 
     public void cutPower(int nameServerDelaySeconds) {
         for (ServerNode<?> node : site.servers()) {
-            Fault earlier = active.remove(node);
-            site.kill(node);
-            if (earlier != null) {
-                earlier.outage().endAt(history.now());
-                if (!earlier.outage().isTotal() || earlier.outage().kind == Verb.ISOLATE) {
-                    earlier.repair().run();
-                }
-            }
-            begin(Verb.POWERCUT, node, 5 + (groupOf(node) == null ? nameServerDelaySeconds : 0), () -> site.boot(node));
+            takeDown(Verb.UNPLUG, node, 5 + (groupOf(node) == null ? nameServerDelaySeconds : 0));
         }
+    }
+
+    /** Returns when all servers have been started at their new addresses. */
+    public void relocate(int masterDelaySeconds) {
+        for (ServerNode<?> node : site.servers()) {
+            boolean isSlave = "SLAVE".equals(node.settings().get("brokerRole"));
+            if (groupOf(node) == null) {
+                takeDown(Verb.WIPE, node, 2);
+            } else {
+                takeDown(Verb.KILL, node, 5 + (isSlave ? 0 : masterDelaySeconds));
+            }
+        }
+        site.readdress();
+        Time.sleep(10 + masterDelaySeconds);
+    }
+
+    /** Replaces the fault that a server has. */
+    private void takeDown(Verb kind, ServerNode<?> node, double seconds) {
+        Fault earlier = active.remove(node);
+        Outage outage = outageOf(kind, node);
+        site.kill(node);
+        host(node).machine().disk().repair();
+        network.heal(host(node).machine());
+        if (earlier != null) {
+            earlier.outage().endAt(history.now());
+            if (earlier.outage().kind == Verb.COPY) {
+                earlier.repair().run();
+            }
+        }
+        loseData(kind, node);
+        begin(outage, node, seconds, () -> site.boot(node));
     }
 
     public void repairAll() {

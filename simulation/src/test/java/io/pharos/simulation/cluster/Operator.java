@@ -112,6 +112,18 @@ public final class Operator {
         return unfinished.isEmpty();
     }
 
+    /** The same once everything is repaired. */
+    public boolean retryFinally() {
+        List<String> lines =
+                unfinished.stream().map(commands -> commands.split(";", -1)[0]).toList();
+        int earlier = history.commands.size();
+        boolean isFinished = retry();
+        history.commands.stream()
+                .skip(earlier)
+                .forEach(command -> command.isFinalRepeat = lines.contains(command.line));
+        return isFinished;
+    }
+
     public void interrupt() {
         List.copyOf(running).forEach(SimulatedProcess::kill);
     }

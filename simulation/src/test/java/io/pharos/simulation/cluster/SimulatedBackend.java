@@ -15,6 +15,7 @@ public final class SimulatedBackend implements Backend {
 
     private final Path root;
     private final List<Machine> machines = new ArrayList<>();
+    private int addresses;
 
     public SimulatedBackend(Path root) {
         this.root = root;
@@ -22,11 +23,14 @@ public final class SimulatedBackend implements Backend {
 
     /** Adds a machine to the network 10.0.0.0/24. */
     public Machine newMachine(String name) {
+        Machine machine = new Machine(name, newAddress(), Duration.ZERO);
+        machines.add(machine);
+        return machine;
+    }
+
+    InetAddress newAddress() {
         try {
-            InetAddress address = InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) (machines.size() + 1)});
-            Machine machine = new Machine(name, address, Duration.ZERO);
-            machines.add(machine);
-            return machine;
+            return InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) ++addresses});
         } catch (UnknownHostException impossible) {
             throw new AssertionError(impossible);
         }

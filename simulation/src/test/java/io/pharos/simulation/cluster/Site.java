@@ -1,5 +1,9 @@
 package io.pharos.simulation.cluster;
 
+import io.pharos.base.Clock;
+import io.pharos.broker.Broker;
+import io.pharos.broker.config.BrokerConfig;
+import io.pharos.http.internal.HttpPort;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.internal.runtime.Machine;
 import io.pharos.simulation.scenario.Scenario;
@@ -10,6 +14,7 @@ import io.pharos.testcluster.BrokerNode;
 import io.pharos.testcluster.ClusterBuilder;
 import io.pharos.testcluster.ServerNode;
 import io.pharos.testcluster.TestCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +25,8 @@ import java.util.concurrent.CancellationException;
 
 /** The secured cluster of a scenario, and the machines of its applications and its operator. */
 public final class Site {
+    public static final int HTTP_PORT = 8082;
+
     public final History history;
     public final TestCluster cluster;
     public final Path directory;
@@ -45,6 +52,13 @@ public final class Site {
         scenario.all(Verb.GROUP)
                 .filter(step -> step.arguments().contains("spare"))
                 .forEach(step -> spares.add(cluster.group(step.word(0))));
+        scenario.all(Verb.SET)
+                .forEach(step -> cluster.group(step.word(0))
+                        .replicas()
+                        .forEach(node -> node.set(step.rest(1).split(" ", -1))));
+        if (scenario.all(Verb.START).anyMatch(step -> step.word(0).startsWith("http"))) {
+            cluster.brokers().forEach(node -> node.setFactory(Site::startWithHttp));
+        }
         for (Step skew : scenario.all(Verb.SKEW).toList()) {
             cluster.group(skew.word(0))
                     .replicas()
@@ -52,6 +66,12 @@ public final class Site {
         }
         applications = backend.newMachine("applications");
         operator = backend.newMachine("operator");
+    }
+
+    private static Broker startWithHttp(BrokerConfig config, Clock clock) throws IOException {
+        Broker broker = Broker.start(config, clock);
+        HttpPort.open(broker.core(), HTTP_PORT);
+        return broker;
     }
 
     private static void addGroup(ClusterBuilder builder, Step step) {
@@ -104,12 +124,34 @@ public final class Site {
 
     /** The servers that a step's target names; none if they have not started yet. */
     public List<ServerNode<?>> find(String target) {
+        if (target.endsWith("-slave")) {
+            return find(target.replace("-slave", "")).stream()
+                    .filter(node -> node.isRunning() && !isMaster(node))
+                    .limit(1)
+                    .toList();
+        }
         return servers.stream()
                 .filter(node -> node.name().equals(target)
-                        || (node instanceof BrokerNode broker
-                                && (broker.brokerName().equals(target)
-                                        || (target.equals(broker.brokerName() + "-master") && broker.isMaster()))))
+                        || target.equals(groupOf(node))
+                        || (target.equals(groupOf(node) + "-master") && isMaster(node)))
                 .toList();
+    }
+
+    static boolean isMaster(ServerNode<?> node) {
+        return node instanceof BrokerNode broker && broker.isMaster();
+    }
+
+    /** Gives each server, none of which may run, another address. */
+    void readdress() {
+        for (ServerNode<?> node : cluster.nameServers()) {
+            host(node).machine().moveTo(backend.newAddress());
+            node.set("bindAddress=" + node.host().ip());
+        }
+        for (BrokerNode node : cluster.brokers()) {
+            host(node).machine().moveTo(backend.newAddress());
+            String ip = node.host().ip();
+            node.set("bindAddress=" + ip, "brokerIP1=" + ip, "namesrvAddr=" + cluster.namesrvAddr());
+        }
     }
 
     public static SimulatedHost host(ServerNode<?> node) {

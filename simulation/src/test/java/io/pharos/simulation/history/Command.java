@@ -16,6 +16,9 @@ public final class Command extends Period {
     public final StringBuilder output = new StringBuilder();
     private int exitCode = -1;
 
+    /** Whether it repeats one that has failed or was interrupted, after everything is repaired. */
+    public boolean isFinalRepeat;
+
     Command(double start, String line) {
         super(start);
         this.line = line;

@@ -8,9 +8,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /** What applications and the operator have seen in one run, and what was done to the servers. The rules judge only this. */
 public final class History {
@@ -21,6 +23,9 @@ public final class History {
     public final List<Admission> admissions = new ArrayList<>();
     public final List<Rewind> rewinds = new ArrayList<>();
 
+    /** When each producer with a transaction checker ran. */
+    public final List<Period> checkers = new ArrayList<>();
+
     private final List<String> lines = new ArrayList<>();
     private final Map<String, Send> latestSends = new HashMap<>();
     private final long startNanos = Simulator.get().nanos();
@@ -29,8 +34,8 @@ public final class History {
     /** A broker has accepted a send that a user began after its revocation. */
     public record Admission(Command revocation, String server, String group, double time) {}
 
-    /** A whole broker group has gone back to a snapshot. */
-    public record Rewind(String group, double snapshotTime, double time) {}
+    /** A broker has gone back to a snapshot. */
+    public record Rewind(String server, String group, double snapshotTime, double time) {}
 
     /** Seconds since the start of the run. */
     public double now() {
@@ -53,6 +58,15 @@ public final class History {
     /** The steps, the commands' output and the servers' logs, in the order of time. */
     public List<String> lines() {
         return lines;
+    }
+
+    /** Equal for two runs in which each send and each delivery has had the same time and outcome. */
+    public String digest() {
+        CRC32 sum = new CRC32();
+        sends.forEach(send -> sum.update((send.end() + " " + send.queue()).hashCode()));
+        readings.forEach(
+                reading -> reading.processed.forEach((send, time) -> sum.update((send.id + " " + time).hashCode())));
+        return Long.toHexString(sum.getValue());
     }
 
     public Send beginSend(String client, int process, String topic, String key) {
@@ -79,11 +93,17 @@ public final class History {
         send.finish(now(), null, cause.toString().lines().findFirst().orElseThrow());
     }
 
-    public Reading beginReading(String group, String topic, boolean isOrdered) {
-        List<Reading> earlier =
-                readings.stream().filter(reading -> reading.group.equals(group)).toList();
+    /** The send of a message with this body. The probes of revoked users have none. */
+    public Optional<Send> sendOf(String body) {
+        return Character.isDigit(body.charAt(0)) ? Optional.of(sends.get(Integer.parseInt(body))) : Optional.empty();
+    }
+
+    public Reading beginReading(Subscription subscription) {
+        List<Reading> earlier = readings.stream()
+                .filter(reading -> reading.group.equals(subscription.group()))
+                .toList();
         earlier.forEach(reading -> reading.endAt(now()));
-        Reading reading = new Reading(now(), group, topic, isOrdered, !earlier.isEmpty());
+        Reading reading = new Reading(now(), subscription, !earlier.isEmpty());
         readings.add(reading);
         return reading;
     }
@@ -92,12 +112,29 @@ public final class History {
         return new Period(now());
     }
 
-    public void processed(Reading reading, String body) {
-        reading.processed.putIfAbsent(sends.get(Integer.parseInt(body)), now());
+    public MemberEvent beginMemberEvent(Reading reading, Verb kind, int process) {
+        MemberEvent event = new MemberEvent(now(), kind, process);
+        reading.memberEvents.add(event);
+        return event;
     }
 
-    public Outage beginOutage(Verb kind, String server, String group) {
-        Outage outage = new Outage(now(), kind, server, group);
+    public Delivery beginDelivery(Reading reading, Send send, int process) {
+        Delivery delivery = new Delivery(now(), send, process);
+        reading.deliveries.computeIfAbsent(send, first -> new ArrayList<>()).add(delivery);
+        return delivery;
+    }
+
+    public void finish(Reading reading, Delivery delivery, boolean hasFailed) {
+        delivery.endAt(now());
+        if (hasFailed) {
+            delivery.fail();
+        } else {
+            reading.processed.putIfAbsent(delivery.send, now());
+        }
+    }
+
+    public Outage beginOutage(Verb kind, String server, String group, boolean wasMaster, String peerGroup) {
+        Outage outage = new Outage(now(), kind, server, group, wasMaster, peerGroup);
         outages.add(outage);
         return outage;
     }
@@ -111,6 +148,11 @@ public final class History {
     /** The commands that begin with these words. */
     public Stream<Command> commands(String words) {
         return commands.stream().filter(command -> command.is(words));
+    }
+
+    /** Whether some producer could answer transaction checks throughout a period. */
+    public boolean hadChecker(double from, double to) {
+        return checkers.stream().anyMatch(period -> period.start() <= from && period.end() >= to);
     }
 
     public boolean hadOutage(double from, double to, Predicate<Outage> kind) {

@@ -2,10 +2,15 @@ package io.pharos.simulation.history;
 
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.scenario.Names;
+import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.Set;
 
 /** One attempt of an application to send a message, whose body is the id. */
 public final class Send extends Period {
+    /** The queue of an acknowledged HTTP send, until a consumer has shown the real one. */
+    public static final MessageQueue UNKNOWN_QUEUE = new MessageQueue("unknown", "unknown", 0);
+
     public final int id;
     public final String client;
     public final String topic;
@@ -16,8 +21,14 @@ public final class Send extends Period {
     /** Null without one. */
     public final String key;
 
+    /** Where a new consumer group finds it at the end. */
+    public final Set<Copy> copies = new LinkedHashSet<>();
+
     private MessageQueue queue;
     private String failure;
+
+    /** One record in a queue. */
+    public record Copy(MessageQueue queue, long offset) {}
 
     Send(int id, double start, String client, int process, String topic, String key) {
         super(start);
@@ -41,6 +52,28 @@ public final class Send extends Period {
     /** Whether the brokers place it by its key. */
     public boolean namesKey() {
         return key != null && !followsRoutes();
+    }
+
+    /** A transaction counts as acknowledged once its half message is, and its local transaction has committed. */
+    public boolean isTransactional() {
+        return program().equals("transactions");
+    }
+
+    public boolean isByHttp() {
+        return client.startsWith("http-");
+    }
+
+    /** Whether it is acknowledged, and may be stored in this broker group. */
+    public boolean mayBeIn(String group) {
+        return queue != null
+                && (queue.equals(UNKNOWN_QUEUE) || queue.brokerName().equals(group));
+    }
+
+    /** A consumer has received it from this queue. */
+    public void foundIn(MessageQueue actual) {
+        if (UNKNOWN_QUEUE.equals(queue) && actual.topic().equals(topic)) {
+            queue = actual;
+        }
     }
 
     public String body() {

@@ -24,15 +24,17 @@ public final class AccessRule {
 
     private final History history;
     private final Conditions conditions;
+    private final Excuses excuses;
 
-    public AccessRule(History history, Conditions conditions) {
+    public AccessRule(History history, Conditions conditions, Excuses excuses) {
+        this.excuses = excuses;
         this.history = history;
         this.conditions = conditions;
     }
 
     public Stream<Finding> check() {
         Stream<Finding> users = history.admissions.stream()
-                .filter(admission -> !isExcused(admission))
+                .filter(admission -> excuses.isMissing(excuseFor(admission)))
                 .map(admission -> Finding.of(
                         Finding.Kind.REVOKED_USER_ADMITTED,
                         "after " + lastFault(admission),
@@ -46,19 +48,31 @@ public final class AccessRule {
     }
 
     private Stream<Finding> needlessDecisions() {
-        boolean mayBeUninformed = history.commands("topic delete")
-                        .anyMatch(deletion -> !deletion.hasSucceeded() || hasReturnDuring(deletion))
-                || history.commands("broker remove").findAny().isPresent()
-                || history.outages.stream()
-                        .anyMatch(outage -> outage.group == null
-                                || List.of(Verb.CUT, Verb.ISOLATE, Verb.SLOW, Verb.RESTORE)
-                                        .contains(outage.kind));
         return history.commands("broker resolve")
-                .filter(decision -> !mayBeUninformed && decision.output.indexOf("the deletion of") >= 0)
+                .filter(decision -> decision.output.indexOf("the deletion of") >= 0)
+                .filter(decision ->
+                        excuses.isMissing(excuseForDecision(decision.line.split(" ", -1)[2])))
                 .map(decision -> Finding.of(Finding.Kind.NEEDLESS_DECISION, "deletion", "%s", decision.output));
     }
 
-    /** A command leaves its notes last, so a group that returns before that may have no witness of the deletion. */
+    private Excuse excuseForDecision(String group) {
+        boolean mayBeUninformed = history.commands("broker remove").findAny().isPresent()
+                || history.commands("topic delete")
+                        .anyMatch(deletion -> !deletion.hasSucceeded()
+                                || hasReturnDuring(deletion)
+                                || history.hadOutage(
+                                        deletion.start(), history.now(), outage -> hidesNews(outage, group)));
+        return mayBeUninformed ? Excuse.BROKER_UNINFORMED : null;
+    }
+
+    private static boolean hidesNews(Outage outage, String group) {
+        return outage.group == null
+                || (outage.concerns(group::equals)
+                        && List.of(Verb.CUT, Verb.ISOLATE, Verb.SLOW, Verb.RESTORE)
+                                .contains(outage.kind));
+    }
+
+    /** A command leaves its notes last, so a group that returns before that may not learn of the deletion. */
     private boolean hasReturnDuring(Command deletion) {
         return history.outages.stream()
                 .anyMatch(outage -> outage.end() >= deletion.start() && outage.end() <= deletion.end());
@@ -77,17 +91,20 @@ public final class AccessRule {
                                 && removal.start() >= deletion.end());
     }
 
-    private boolean isExcused(Admission admission) {
+    private Excuse excuseFor(Admission admission) {
         double from = admission.time() - CATCH_UP_SECONDS;
-        return history.hadOutage(from, admission.time(), outage -> goesUnnoticed(outage, admission))
-                || conditions.isAloneWith(admission.group(), admission.revocation(), from, admission.time());
+        if (history.hadOutage(from, admission.time(), outage -> goesUnnoticed(outage, admission))) {
+            return Excuse.BROKER_CUT_OFF;
+        }
+        return conditions.isAloneWith(admission.group(), admission.revocation(), from, admission.time())
+                ? Excuse.BROKER_UNINFORMED
+                : null;
     }
 
     private static boolean goesUnnoticed(Outage outage, Admission admission) {
-        boolean isOwn = admission.group().equals(outage.group);
+        boolean isOwn = outage.concerns(admission.group()::equals);
         return switch (outage.kind) {
-            case CUT, SLOW -> true;
-            case ISOLATE -> isOwn;
+            case CUT, SLOW, ISOLATE -> isOwn;
             case FREEZE -> isOwn && outage.end() - outage.start() < NOTICED_FREEZE_SECONDS;
             default -> false;
         };
@@ -117,6 +134,6 @@ public final class AccessRule {
                         .anyMatch(deletion -> deletion.hasSucceeded()
                                 && send.end() < deletion.start()
                                 && deletion.end() < reading.start()
-                                && !wasKept(send, deletion));
+                                && excuses.isMissing(wasKept(send, deletion) ? Excuse.MESSAGES_KEPT : null));
     }
 }

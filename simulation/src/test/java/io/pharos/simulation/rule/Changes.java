@@ -58,6 +58,10 @@ public final class Changes {
                 .filter(command -> MOVES_KEYS.matcher(command.line).matches() && command.mayHaveActed());
     }
 
+    boolean mayMoveKeys(Command command) {
+        return MOVES_KEYS.matcher(command.line).matches() || command.is("mqadmin") || command.is("group reset");
+    }
+
     /** Whether {@code mqadmin} or the end of a fence may have changed the queues. */
     boolean hadForeignChange(double from, double to) {
         return history.commands("mqadmin").anyMatch(command -> command.overlaps(from, to))

@@ -7,6 +7,7 @@ import io.pharos.simulation.scenario.Scenario;
 import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.scenario.Step.Verb;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What an operator can expect of the cluster at a time, from the faults and the commands alone. In doubt, it expects less. */
@@ -14,11 +15,16 @@ public final class Conditions {
     /** One route refresh of Apache's clients, and the time in which the servers notice a failure or a return. */
     static final double SETTLING_SECONDS = 30 + 15;
 
+    /** Pharos's client and the brokers need no refresh. */
+    static final double NOTICE_SECONDS = 15;
+
+    private final Scenario scenario;
     private final History history;
     private final List<Step> groups;
     private final int nameServers;
 
     public Conditions(Scenario scenario, History history) {
+        this.scenario = scenario;
         this.history = history;
         groups = scenario.all(Verb.GROUP).toList();
         nameServers = scenario.all(Verb.NAMESERVERS)
@@ -31,27 +37,59 @@ public final class Conditions {
         return groups.stream().map(step -> step.word(0));
     }
 
-    /** Whether no fault has begun or ended lately, each is an ordinary outage or a full disk, and most name servers run. */
-    boolean isSettled(double from, double to) {
-        double since = from - SETTLING_SECONDS;
+    /**
+     * What may disturb the clients of some broker groups in a period, beyond what an outage takes away; null for nothing.
+     *
+     * @param settling how long those clients may take to notice a fault, or its end
+     */
+    Excuse disturbance(Predicate<String> concerned, double settling, double from, double to) {
+        double since = from - settling;
         List<Outage> recent = history.outages.stream()
                 .filter(outage -> outage.overlaps(since, to))
                 .toList();
-        return recent.stream()
-                        .allMatch(outage -> outage.start() < since
-                                && outage.end() > to
-                                && (outage.isTotal() || outage.kind == Verb.FILL))
-                && 2 * recent.stream().filter(outage -> outage.group == null).count() < nameServers;
+        List<Outage> ofNameServers =
+                recent.stream().filter(outage -> outage.group == null).toList();
+        List<Outage> own =
+                recent.stream().filter(outage -> outage.concerns(concerned)).toList();
+        if (own.stream().anyMatch(Outage::isOfNetwork)
+                || ofNameServers.stream().anyMatch(outage -> outage.kind == Verb.ISOLATE && nameServers == 1)) {
+            return Excuse.BAD_LINK;
+        }
+        if (own.stream().anyMatch(outage -> outage.start() >= since || outage.end() <= to)) {
+            return Excuse.FAULT_IS_RECENT;
+        }
+        long down =
+                ofNameServers.stream().map(outage -> outage.server).distinct().count();
+        return 2 * down >= nameServers ? Excuse.NAME_SERVERS_DOWN : null;
     }
 
-    /** Whether a group has started, and has no fault but the outage of one of three replicas. */
-    boolean serves(String group, double from, double to) {
-        List<Outage> own = history.outages.stream()
-                .filter(outage -> group.equals(outage.group) && outage.overlaps(from, to))
+    List<Outage> outagesOf(String group, double from, double to) {
+        return history.outages.stream()
+                .filter(outage -> group.equals(outage.group) && outage.kind != Verb.COPY && outage.overlaps(from, to))
                 .toList();
+    }
+
+    /** Whether a group has started, and has no fault but that of a fixed slave, or of one of three replicas. */
+    boolean serves(String group, double from, double to) {
+        List<Outage> own = outagesOf(group, from, to);
         return isMember(group, from)
-                && (own.isEmpty()
-                        || (isElected(group) && own.size() == 1 && own.get(0).isTotal()));
+                && (isElected(group)
+                        ? own.size() <= 1 && own.stream().noneMatch(Outage::isOfNetwork)
+                        : own.stream().noneMatch(Conditions::isOfFixedMaster));
+    }
+
+    /** In a group with fixed roles, the first broker is the master. */
+    static boolean isOfFixedMaster(Outage outage) {
+        return outage.server.endsWith("-1");
+    }
+
+    boolean hasFixedSlave(String group) {
+        return has(group, "slaved");
+    }
+
+    boolean flushesBeforeResponding(String group) {
+        return scenario.all(Verb.SET)
+                .anyMatch(step -> step.word(0).equals(group) && step.arguments().contains("flushDiskType=SYNC_FLUSH"));
     }
 
     boolean isMember(String group, double time) {

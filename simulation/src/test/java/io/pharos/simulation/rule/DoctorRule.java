@@ -2,7 +2,6 @@ package io.pharos.simulation.rule;
 
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
-import io.pharos.simulation.scenario.Step.Verb;
 import java.util.stream.Stream;
 
 /** While {@code doctor} is clean, no server has been down or full for long, and no revoked user gets in. */
@@ -23,7 +22,7 @@ public final class DoctorRule {
 
     private Stream<Finding> check(Command doctor) {
         Stream<String> outages = history.outages.stream()
-                .filter(outage -> outage.isTotal() || outage.kind == Verb.FILL)
+                .filter(outage -> outage.isTotal() || outage.isOfDisk())
                 .filter(outage -> outage.start() < doctor.start() - NOTICE_SECONDS && outage.end() > doctor.end())
                 // A drained group may stop.
                 .filter(outage -> outage.group == null

@@ -1,6 +1,9 @@
 package io.pharos.simulation.rule;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A broken rule.
@@ -9,23 +12,47 @@ import java.util.Locale;
  * @param detail one example, with its times
  */
 public record Finding(Kind kind, String subject, String detail) {
-    /** What has gone wrong, in the order of the five rules. */
+    /** What has gone wrong, with the rows of the guarantees that forbid it. */
     public enum Kind {
-        LOST,
-        OUT_OF_ORDER,
-        WRONG_ANNOUNCEMENT,
-        REVOKED_USER_ADMITTED,
-        DELETED_MESSAGE_DELIVERED,
-        NEEDLESS_DECISION,
-        SEND_FAILED,
-        DELIVERY_DELAYED,
-        GROUP_HELD,
-        LIMIT_EXCEEDED,
-        IDLE_GROUP,
-        UNEVEN_QUEUES,
-        NOT_RECOVERED,
-        DOCTOR_MISSED_OUTAGE,
-        THREAD_DIED
+        LOST(Row.ONE_BROKER, Row.THREE_REPLICAS, Row.ASYNC_MASTER, Row.SYNC_FLUSH, Row.ASYNC_FLUSH, Row.TRANSACTION),
+        UNCOMMITTED_DELIVERED(Row.TRANSACTION),
+        STORED_TWICE(Row.RESEND, Row.TRANSACTION),
+        REPEATED(Row.CONSUMER_FAILURE, Row.REBALANCE, Row.LOST_COMMIT, Row.OFFSET_FLUSH, Row.REWIND),
+        WRONG_ATTEMPTS(Row.RETRY),
+        OUT_OF_ORDER(
+                Row.STEADY, Row.PHAROS_COMMAND, Row.OTHER_CHANGE, Row.KEYS_IN_OUTAGE, Row.NO_SLOTS, Row.DEAD_LETTER),
+        WRONG_ANNOUNCEMENT(Row.PHAROS_COMMAND),
+        REVOKED_USER_ADMITTED(Row.REVOKED, Row.DELETED_TOPIC, Row.UNINFORMED_BROKER),
+        DELETED_MESSAGE_DELIVERED(Row.DELETED_TOPIC),
+        NEEDLESS_DECISION(Row.DELETED_TOPIC),
+        SEND_FAILED(Row.ONE_WAY, Row.NAME_SERVER_DOWN, Row.REPLICA_DOWN, Row.GROUP_DOWN, Row.DETECTION, Row.PLANNED),
+        DELIVERY_DELAYED(
+                Row.CONTROLLERS_DOWN,
+                Row.FIXED_MASTER_DOWN,
+                Row.GROUP_DOWN,
+                Row.FULL_DISK,
+                Row.NETWORK,
+                Row.CONSUMER_DOWN,
+                Row.FAILING_MESSAGE),
+        GROUP_HELD(Row.PHAROS_COMMAND, Row.OTHER_CHANGE),
+        LIMIT_EXCEEDED(Row.PHAROS_COMMAND),
+        CHANGE_FAILED(Row.NAME_SERVER_DOWN, Row.FIXED_MASTER_DOWN, Row.GROUP_DOWN),
+        REPEAT_FAILED(Row.REPAIRED),
+        IDLE_GROUP(Row.REPAIRED),
+        UNEVEN_QUEUES(Row.REPAIRED),
+        NOT_RECOVERED(Row.REPAIRED),
+        DOCTOR_MISSED_OUTAGE(Row.DETECTION),
+        THREAD_DIED(Row.REPAIRED);
+
+        private final String rows;
+
+        Kind(Row... rows) {
+            this.rows = Stream.of(rows).map(Row::toString).collect(Collectors.joining(", "));
+        }
+
+        boolean checks(Row row) {
+            return List.of(rows.split(", ", -1)).contains(row.toString());
+        }
     }
 
     static Finding of(Kind kind, String subject, String format, Object... arguments) {
@@ -39,6 +66,6 @@ public record Finding(Kind kind, String subject, String detail) {
 
     @Override
     public String toString() {
-        return signature() + ": " + detail;
+        return signature() + ": " + detail + " [" + kind.rows + "]";
     }
 }

@@ -6,6 +6,7 @@ import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Period;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
+import io.pharos.simulation.history.Subscription;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
@@ -36,6 +37,9 @@ final class Lag {
         return due < time
                 && time <= reading.processedAt(send)
                 && !reading.group.equals("busy")
+                && !reading.fails
+                && reading.way != Subscription.Way.HTTP
+                && !send.isTransactional()
                 && !send.client.equals(Applications.SAMPLE)
                 && reading.runsThroughout(send.end(), due)
                 && !isInNewQueue(reading, send)
@@ -64,6 +68,7 @@ final class Lag {
                         reading.running.stream().mapToDouble(Period::start).filter(start -> start < time),
                         Stream.of(
                                         history.outages.stream(),
+                                        reading.memberEvents.stream().skip(1),
                                         history.commands("restart"),
                                         history.commands("broker elect"))
                                 .<Period>flatMap(periods -> periods)

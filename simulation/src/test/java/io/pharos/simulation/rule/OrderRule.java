@@ -1,10 +1,13 @@
 package io.pharos.simulation.rule;
 
 import io.pharos.simulation.history.Command;
+import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
+import io.pharos.simulation.history.Subscription;
+import io.pharos.simulation.scenario.Step.Verb;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,16 +28,18 @@ public final class OrderRule {
     private final History history;
     private final Conditions conditions;
     private final Changes changes;
+    private final Excuses excuses;
     private final LossRule loss;
     private final Lag lag;
 
     private record Overtaking(Send earlier, Send later) {}
 
-    public OrderRule(History history, Conditions conditions, Changes changes) {
+    public OrderRule(History history, Conditions conditions, Changes changes, Excuses excuses) {
+        this.excuses = excuses;
         this.history = history;
         this.conditions = conditions;
         this.changes = changes;
-        loss = new LossRule(history);
+        loss = new LossRule(history, conditions);
         lag = new Lag(history, changes);
     }
 
@@ -77,7 +82,7 @@ public final class OrderRule {
                 sent,
                 longestWait));
         List<Overtaking> faults = all.stream()
-                .filter(pair -> !isExcused(reading, pair.earlier, pair.later))
+                .filter(pair -> excuses.isMissing(excuseFor(reading, pair.earlier, pair.later)))
                 .toList();
         return faults.stream()
                 .limit(1)
@@ -116,25 +121,44 @@ public final class OrderRule {
         return Finding.of(Finding.Kind.WRONG_ANNOUNCEMENT, what, "'%s' at %.1f s", command.line, command.start());
     }
 
-    private boolean isExcused(Reading reading, Send earlier, Send later) {
+    private Excuse excuseFor(Reading reading, Send earlier, Send later) {
         double from = earlier.start() - Conditions.SETTLING_SECONDS;
         double to = later.end();
         double processed = reading.processedAt(later);
-        if (earlier.program().equals("apache-keyed") && reading.group.equals("keys")) {
-            // A queue selector does not tell the broker its key, which doctor reports.
-            return true;
+        if (earlier.program().equals("apache-keyed") && reading.way.pops()) {
+            return Excuse.KEY_UNKNOWN;
+        }
+        if (reading.deadLetters.contains(earlier) && hadEndedBy(reading, earlier, processed)) {
+            return Excuse.BECAME_DEAD_LETTER;
         }
         if (earlier.queue().equals(later.queue())) {
-            return false;
+            return null;
         }
-        if (history.commands.stream().anyMatch(command -> givesUpOrder(command, from, to, processed))
-                || (reading.isReplay
-                        && mayLackSlotsAfterDrain(earlier.queue().brokerName(), reading.start(), processed))) {
-            return true;
+        if (history.commands.stream().anyMatch(command -> givesUpOrder(command, from, to, processed))) {
+            return Excuse.ORDER_GIVEN_UP;
         }
-        return earlier.namesKey()
-                ? earlier.start() < latestFirstSlots()
-                : lacksPromise(earlier.key, from, to) && !lag.isHeld(reading, earlier, processed);
+        if ((reading.isReplay && mayLackSlotsAfterDrain(earlier.queue().brokerName(), reading.start(), processed))
+                || (earlier.namesKey() && earlier.start() < latestFirstSlots())
+                || hasMissedFirstSlots(from, to)) {
+            return Excuse.NO_SLOTS;
+        }
+        return earlier.namesKey() || lag.isHeld(reading, earlier, processed)
+                ? null
+                : excuseForRoute(earlier.key, from, to);
+    }
+
+    /** Whether a message had had all its attempts. A consumer that was cut off may still see it afterwards. */
+    private static boolean hadEndedBy(Reading reading, Send send, double time) {
+        List<Delivery> all = reading.deliveriesOf(send);
+        return all.stream().filter(each -> each.start() < time).count()
+                >= Math.min(all.size(), Subscription.MAX_RETRIES + 1);
+    }
+
+    private boolean hasMissedFirstSlots(double from, double to) {
+        return history.hadOutage(from, to, outage -> outage.group != null)
+                && history.commands.stream()
+                        .anyMatch(command ->
+                                command.output.indexOf("gets its first slots without") >= 0 && command.end() < to);
     }
 
     /** The first send that names its key gives a topic slots, once all its masters respond. Only an outage excuses a delay. */
@@ -148,16 +172,35 @@ public final class OrderRule {
         return latest;
     }
 
-    /** Whether a producer that follows routes may have changed the queue of a key with no promise of order. */
-    private boolean lacksPromise(String key, double from, double to) {
-        return history.hadOutage(from, to, any -> true)
-                || changes.hadForeignChange(from, to)
-                || changes.byPharos().anyMatch(command -> command.overlaps(from, to) && command.warnsRouteFollowers())
-                // A second process has come after the command's decision, or the owner's declaration is false.
-                || changes.gatherers(from, to)
-                        .anyMatch(command -> changes.setting(command.end()).equals("always")
-                                ? changes.isShared(key)
-                                : changes.processes(command.start(), to) > 1);
+    /** Why a producer that follows routes may have changed the queue of a key with no promise of order. */
+    private Excuse excuseForRoute(String key, double from, double to) {
+        if (history.hadOutage(from, to, this::mayChangeRoute)) {
+            return Excuse.ROUTE_CHANGED_BY_OUTAGE;
+        }
+        if (changes.hadForeignChange(from, to)) {
+            return Excuse.ROUTE_CHANGED_BY_OTHERS;
+        }
+        boolean isUngathered =
+                changes.byPharos().anyMatch(command -> command.overlaps(from, to) && command.warnsRouteFollowers())
+                        || changes.gatherers(from, to).anyMatch(command -> breaksGathering(command, key, to));
+        return isUngathered ? Excuse.KEYS_NOT_GATHERED : null;
+    }
+
+    /** A server has failed, a second process has come after the command's decision, or the owner's declaration is false. */
+    private boolean breaksGathering(Command command, String key, double to) {
+        return history.hadOutage(command.start() - Conditions.SETTLING_SECONDS, to, outage -> outage.kind != Verb.COPY)
+                || (changes.setting(command.end()).equals("always")
+                        ? changes.isShared(key)
+                        : changes.processes(command.start(), to) > 1);
+    }
+
+    /** A route loses a broker group with its master, or with the link from that master to a name server. */
+    private boolean mayChangeRoute(Outage outage) {
+        if (outage.group == null) {
+            return outage.kind != Verb.FREEZE && outage.kind != Verb.SLOW;
+        }
+        return outage.kind != Verb.COPY
+                && (outage.wasMaster || !conditions.serves(outage.group, outage.start(), outage.end()));
     }
 
     /** A replay waits for a drained group only once that has slots again, which an undrain can leave to the masters. */
@@ -170,11 +213,6 @@ public final class OrderRule {
     private boolean givesUpOrder(Command command, double from, double to, double processed) {
         if (command.line.contains("--give-up-order")) {
             return command.start() <= processed;
-        }
-        if (command.output.indexOf("gets its first slots without") >= 0
-                && command.end() < to
-                && history.hadOutage(from, to, any -> true)) {
-            return true;
         }
         // A drain warns when it ends, of a move at its start.
         return command.overlaps(from, to) && (command.warnsAllProducers() || stopsWritesInOutage(command));

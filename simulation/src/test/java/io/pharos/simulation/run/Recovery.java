@@ -6,10 +6,12 @@ import io.pharos.simulation.cluster.Operator;
 import io.pharos.simulation.cluster.Time;
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
-import io.pharos.simulation.rule.BystanderRule;
+import io.pharos.simulation.history.Send;
 import io.pharos.simulation.rule.Changes;
+import io.pharos.simulation.rule.Conditions;
 import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.rule.LossRule;
+import io.pharos.simulation.rule.SendRule;
 import io.pharos.simulation.scenario.Names;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,13 +37,15 @@ final class Recovery {
     /** Longer than the latest timed message waits, on the slowest clock. */
     private static final int DELIVERY_SECONDS = 300;
 
+    private final LossRule loss;
     private final Faults faults;
     private final Operator operator;
     private final Applications applications;
     private final History history;
     private final List<Finding> findings = new ArrayList<>();
 
-    Recovery(History history, Faults faults, Operator operator, Applications applications) {
+    Recovery(Conditions conditions, History history, Faults faults, Operator operator, Applications applications) {
+        loss = new LossRule(history, conditions);
         this.faults = faults;
         this.operator = operator;
         this.applications = applications;
@@ -57,7 +61,7 @@ final class Recovery {
         if (history.hadOutage(history.now() - SETTLING_SECONDS, history.now(), any -> true)) {
             Time.sleep(SETTLING_SECONDS);
         }
-        boolean isFinished = operator.retry();
+        boolean isFinished = operator.retryFinally();
         Time.sleep(10);
         applications.stopProducers();
         if (isFinished && history.sends.stream().anyMatch(send -> send.key != null)) {
@@ -74,7 +78,7 @@ final class Recovery {
         Time.sleep(secondsUntilFencesExpire() + (mayGather ? GATHERING_SECONDS : MOVE_SECONDS));
         applications.start(Applications.SAMPLE);
         applications.stop(Applications.SAMPLE);
-        BystanderRule.checkShares(
+        SendRule.checkShares(
                         history.sends.stream()
                                 .filter(send -> send.client.equals(Applications.SAMPLE))
                                 .toList(),
@@ -123,14 +127,17 @@ final class Recovery {
                 .distinct()
                 .toList()
                 .forEach(topic -> applications.start("audit-" + topic));
-        LossRule loss = new LossRule(history);
-        for (int waited = 0;
-                waited < DELIVERY_SECONDS
-                        && (waited == 0 || loss.check().findAny().isPresent());
-                waited += 10) {
+        if (history.sends.stream().anyMatch(Send::isTransactional)) {
+            applications.start("checker");
+        }
+        if (history.readings.stream().anyMatch(reading -> reading.fails)) {
+            applications.start("dead-letters");
+        }
+        Time.sleep(10);
+        for (int waited = 0; waited < DELIVERY_SECONDS && loss.isAnyMissing(); waited += 10) {
             Time.sleep(10);
         }
-        if (loss.check().findAny().isEmpty()) {
+        if (!loss.isAnyMissing()) {
             checkLag();
         }
     }

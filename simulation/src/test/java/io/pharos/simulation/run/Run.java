@@ -10,13 +10,17 @@ import io.pharos.simulation.history.History;
 import io.pharos.simulation.internal.network.Network;
 import io.pharos.simulation.internal.runtime.Simulator;
 import io.pharos.simulation.rule.AccessRule;
-import io.pharos.simulation.rule.BystanderRule;
 import io.pharos.simulation.rule.Changes;
+import io.pharos.simulation.rule.CommandRule;
 import io.pharos.simulation.rule.Conditions;
+import io.pharos.simulation.rule.DelayRule;
 import io.pharos.simulation.rule.DoctorRule;
+import io.pharos.simulation.rule.Excuses;
 import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.rule.LossRule;
 import io.pharos.simulation.rule.OrderRule;
+import io.pharos.simulation.rule.RepeatRule;
+import io.pharos.simulation.rule.SendRule;
 import io.pharos.simulation.scenario.Names;
 import io.pharos.simulation.scenario.Scenario;
 import io.pharos.simulation.scenario.Step;
@@ -44,7 +48,8 @@ public final class Run {
     private final Applications applications;
 
     /** The findings have one example for each signature. */
-    public record Result(Scenario scenario, long seed, List<Finding> findings, History history, double seconds) {}
+    public record Result(
+            Scenario scenario, long seed, List<Finding> findings, Excuses excuses, History history, double seconds) {}
 
     private Run(Scenario scenario, History history, Path directory) {
         this.scenario = scenario;
@@ -62,12 +67,13 @@ public final class Run {
         try {
             return Simulator.get().run(seed, () -> {
                 History history = new History();
+                Excuses excuses = new Excuses();
                 try (ProcessLogs logs = new ProcessLogs(history)) {
-                    List<Finding> findings = new ArrayList<>(new Run(scenario, history, directory).play());
+                    List<Finding> findings = new ArrayList<>(new Run(scenario, history, directory).play(excuses));
                     findings.addAll(logs.uncaughtExceptions());
                     Map<String, Finding> examples = new LinkedHashMap<>();
                     findings.forEach(finding -> examples.putIfAbsent(finding.signature(), finding));
-                    return new Result(scenario, seed, List.copyOf(examples.values()), history, history.now());
+                    return new Result(scenario, seed, List.copyOf(examples.values()), excuses, history, history.now());
                 }
             });
         } finally {
@@ -75,20 +81,23 @@ public final class Run {
         }
     }
 
-    private List<Finding> play() throws Exception {
+    private List<Finding> play(Excuses excuses) throws Exception {
         site.start();
         provision();
         Network.get().slowDown(site.operator, OPERATOR_DELAY);
         scenario.steps().stream().filter(step -> !step.verb().isSetup()).forEach(this::take);
-        List<Finding> unrecovered = new Recovery(history, faults, operator, applications).run();
         Conditions conditions = new Conditions(scenario, history);
+        List<Finding> unrecovered = new Recovery(conditions, history, faults, operator, applications).run();
         Changes changes = new Changes(history);
         return Stream.of(
-                        new LossRule(history).check(),
-                        new OrderRule(history, conditions, changes).check(),
-                        new AccessRule(history, conditions).check(),
-                        new BystanderRule(history, conditions, changes).check(),
-                        scenario.all(Step.Verb.LIMIT).flatMap(limit -> BystanderRule.checkLimit(history, limit)),
+                        new LossRule(history, conditions).check(excuses),
+                        new RepeatRule(history, conditions, excuses).check(),
+                        new OrderRule(history, conditions, changes, excuses).check(),
+                        new AccessRule(history, conditions, excuses).check(),
+                        new SendRule(history, conditions, changes, excuses).check(),
+                        new DelayRule(history, conditions, changes, excuses).check(),
+                        new CommandRule(history, conditions, excuses).check(),
+                        scenario.all(Step.Verb.LIMIT).flatMap(limit -> DelayRule.checkLimit(history, limit)),
                         new DoctorRule(history, conditions).check(),
                         unrecovered.stream())
                 .flatMap(Function.identity())
@@ -103,6 +112,7 @@ public final class Run {
         operator.require("topic create " + Names.PROBE + " --queues 1");
         createUser(Names.APPLICATION_USER, "Pub,Sub Topic:* Group:*");
         Names.REVOCABLE_USERS.forEach(user -> createUser(user, "Pub Topic:" + Names.PROBE));
+        createUser(Names.FORMER_OWNER, "Pub Topic:" + Names.SCRATCH);
     }
 
     private void createUser(String user, String rights) {
@@ -113,8 +123,11 @@ public final class Run {
     private void take(Step step) {
         history.note("step: " + step);
         switch (step.verb()) {
-            case START -> applications.start(step.word(0), step.arguments().contains("shared"));
+            case START -> applications.start(step.word(0), step.arguments());
             case STOP -> applications.stop(step.word(0));
+            case CRASH -> applications.crash(step.word(0), step.number(1));
+            case HANG -> applications.hang(step.word(0), step.number(1));
+            case RELOCATE -> applications.restartAround(() -> faults.relocate(step.number(0)));
             case REPLAY -> applications.replay(step.word(0));
             case WAIT -> Time.sleep(step.number(0));
             case RUN -> operator.change(step.rest(0));

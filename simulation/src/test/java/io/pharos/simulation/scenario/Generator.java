@@ -2,8 +2,6 @@ package io.pharos.simulation.scenario;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.SplittableRandom;
 
 /**
  * Makes a scenario from a seed. It has one subject and only some of the clients, which makes it short and each of its
@@ -16,11 +14,7 @@ public final class Generator {
     /** A frozen broker counts as down once its registration has expired. */
     private static final int EXPIRY_SECONDS = 125;
 
-    private final SplittableRandom random;
-    private final List<Step> steps = new ArrayList<>();
-    private final List<String> groups = new ArrayList<>(List.of("a", "b"));
-    private final List<String> elected = new ArrayList<>();
-    private final List<String> slaved = new ArrayList<>();
+    private final Script script;
     private final List<String> consumers = new ArrayList<>();
     private final List<String> reversals = new ArrayList<>();
     private final boolean isAboutOrder;
@@ -33,152 +27,145 @@ public final class Generator {
     private String follower;
 
     private int instances = 1;
-    private int nameServers;
     private int queues = 4;
     private int revoked;
 
-    private Generator(long seed) {
-        random = new SplittableRandom(seed);
-        isAboutOrder = System.getProperty("subject", random.nextBoolean() ? "order" : "catalog")
-                .equals("order");
+    private Generator(Script script, boolean isAboutOrder) {
+        this.script = script;
+        this.isAboutOrder = isAboutOrder;
     }
 
     public static Scenario generate(long seed) {
-        Generator generator = new Generator(seed);
-        generator.cluster();
-        generator.clients();
-        for (int episodes = generator.between(2, 4); episodes > 0; episodes--) {
-            generator.episode();
+        Script script = new Script(seed);
+        String subject = System.getProperty(
+                "subject",
+                script.oneOf(List.of("order", "order", "catalog", "catalog", "delivery", "delivery", "delivery")));
+        switch (subject) {
+            case "order", "catalog" -> new Generator(script, subject.equals("order")).write();
+            case "delivery" -> new DeliveryScenario(script).write();
+            default -> throw new IllegalArgumentException("the subject must be order, catalog or delivery: " + subject);
         }
-        return new Scenario(List.copyOf(generator.steps));
+        return script.scenario();
+    }
+
+    private void write() {
+        cluster();
+        clients();
+        for (int episodes = script.between(2, 4); episodes > 0; episodes--) {
+            episode();
+        }
     }
 
     private void cluster() {
-        nameServers = chance(isAboutOrder ? 60 : 40) ? 3 : 1;
-        add("nameservers %d", nameServers);
-        boolean hasElections = chance(12);
-        for (String group : List.of("a", "b", "c")) {
-            if (hasElections && chance(70)) {
-                elected.add(group);
-            }
-            if (!isAboutOrder && !elected.contains(group) && chance(20)) {
-                slaved.add(group);
-            }
-            String kind = elected.contains(group) ? "elected" : slaved.contains(group) ? "slaved" : "single";
-            add("group %s %s %s", group, kind, group.equals("c") ? "spare" : "");
-            if (chance(50)) {
-                add("skew %s %d", group, between(-400, 400));
-            }
-        }
+        script.nameServers = script.chance(isAboutOrder ? 60 : 40) ? 3 : 1;
+        script.add("nameservers %d", script.nameServers);
+        int slavedPercent = isAboutOrder ? 0 : 40;
+        script.addGroup("a", 32, slavedPercent, "");
+        script.addGroup("b", script.elected.isEmpty() ? 0 : 25, slavedPercent, "");
+        script.addGroup("c", script.elected.isEmpty() ? 0 : 15, slavedPercent / 2, "spare");
     }
 
     private void clients() {
         if (isAboutOrder) {
-            consumers.add(chance(15) ? "polling" : oneOf(List.of("keys", "orderly")));
+            consumers.add(script.chance(15) ? "polling" : script.oneOf(List.of("keys", "orderly")));
             ORDERED_CONSUMERS.stream()
-                    .filter(name -> !consumers.contains(name) && chance(20))
+                    .filter(name -> !consumers.contains(name) && script.chance(20))
                     .forEach(consumers::add);
-            consumers.forEach(name -> add("start %s", name));
-            usesOnlyMqAdmin = chance(20);
+            consumers.forEach(name -> script.add("start %s", name));
+            usesOnlyMqAdmin = script.chance(20);
             keyedProducers();
-            if (chance(40)) {
-                add("start %s", oneOf(List.of("plain", "apache-plain")));
-                startSome(50, "keyless");
+            if (script.chance(40)) {
+                script.add("start %s", script.oneOf(List.of("plain", "apache-plain")));
+                script.startSome(50, "keyless");
                 // Each of these is one more process that follows routes.
-                startSome(30, "apache-sync", "apache-async", "apache-oneway", "apache-archive");
+                script.startSome(30, "apache-sync", "apache-async", "apache-oneway", "apache-archive");
             }
         } else {
-            add("run topic update archive --queues 16 --broker %s", oneOf(groups));
-            add("start archive");
-            add("start scratch");
-            add("start probe");
-            startSome(30, "keyless", "plain");
+            script.add("run topic update archive --queues 16 --broker %s", script.oneOf(script.groups));
+            script.add("start archive");
+            script.add("start scratch");
+            script.add("start probe");
+            script.startSome(30, "keyless", "plain");
         }
-        pause(15, 40);
+        script.pause(15, 40);
     }
 
     private void keyedProducers() {
-        hasNamedKeys = chance(60);
+        hasNamedKeys = script.chance(60);
         if (hasNamedKeys) {
-            add("start keyed");
-            startSome(25, "keyed-2 shared");
+            script.add("start keyed");
+            script.startSome(25, "keyed-2 shared");
         }
-        if (hasNamedKeys && chance(35)) {
+        if (hasNamedKeys && script.chance(35)) {
             return;
         }
-        String program = oneOf(List.of("apache-keyed", "apache-keyed", "go-keyed", "proxy-keyed"));
-        int more = chance(50) ? 0 : oneOf(List.of(1, 1, 1, 2, 4));
-        boolean isShared = chance(55);
+        String program = script.oneOf(List.of("apache-keyed", "apache-keyed", "go-keyed", "proxy-keyed"));
+        int more = script.chance(50) ? 0 : script.oneOf(List.of(1, 1, 1, 2, 4));
+        boolean isShared = script.chance(55);
         follower = "start " + program + "-%d" + (isShared ? " shared" : "");
-        if (!isShared && chance(50)) {
-            run("topic update orders --attribute order.gather=always");
-            startSome(25, "apache-keyed", "go-keyed", "proxy-keyed");
-        } else if (chance(10)) {
-            run("topic update orders --attribute order.gather=never");
+        if (!isShared && script.chance(50)) {
+            script.run("topic update orders --attribute order.gather=always");
+            script.startSome(25, "apache-keyed", "go-keyed", "proxy-keyed");
+        } else if (script.chance(10)) {
+            script.run("topic update orders --attribute order.gather=never");
         }
-        add("start %s", program);
+        script.add("start %s", program);
         for (; more > 0; more--) {
             // Each instance refreshes its route at its own time.
-            pause(3, 20);
-            add(follower, ++instances);
-        }
-    }
-
-    private void startSome(int percent, String... clients) {
-        for (String client : clients) {
-            if (chance(percent)) {
-                add("start %s", client);
-            }
+            script.pause(3, 20);
+            script.add(follower, ++instances);
         }
     }
 
     private void episode() {
-        int kind = random.nextInt(100);
-        if (isAboutOrder && reversals.isEmpty() && chance(usesOnlyMqAdmin ? 35 : 10)) {
+        int kind = script.between(0, 99);
+        if (isAboutOrder && reversals.isEmpty() && script.chance(usesOnlyMqAdmin ? 35 : 10)) {
             maintenance();
-        } else if (isAboutOrder && chance(15)) {
-            run(change());
-            pause(40, 90);
+        } else if (isAboutOrder && script.chance(15)) {
+            script.run(change());
+            script.pause(40, 90);
+        } else if (!isAboutOrder && script.chance(15)) {
+            failureOfSite();
         } else if (kind < (isAboutOrder ? 35 : 10)) {
             outageAfterChange();
-        } else if (kind < (isAboutOrder ? 60 : 25)) {
+        } else if (kind < (isAboutOrder ? 60 : 35)) {
             mishapInChange();
         } else if (kind < (isAboutOrder ? 67 : 90)) {
             changesInOutage();
         } else if (isAboutOrder && kind < 93) {
             backlog();
         } else {
-            add("spawn %s", change());
-            run(change());
-            pause(5, 45);
+            script.add("spawn %s", change());
+            script.run(change());
+            script.pause(5, 45);
         }
-        if (!isAboutOrder && chance(15)) {
+        if (!isAboutOrder && script.chance(15)) {
             stagingCopy();
         }
-        if (follower != null && chance(8)) {
-            add(follower, ++instances);
-            pause(0, 20);
+        if (follower != null && script.chance(8)) {
+            script.add(follower, ++instances);
+            script.pause(0, 20);
         }
-        if (chance(20)) {
-            run("doctor");
+        if (script.chance(20)) {
+            script.run("doctor");
         }
     }
 
     /** Apache RocketMQ's runbook: stop the writes of a group, wait for the producers' routes, and stop its brokers. */
     private void maintenance() {
-        String group = oneOf(groups);
-        int seconds = between(70, 130);
-        run(stopWritesByMqAdmin(group));
-        pause(31, 60);
-        add("kill %s %d", group, seconds);
-        pause(seconds + 15, seconds + 45);
-        run(reversals.remove(0));
-        pause(10, 60);
+        String group = script.oneOf(script.groups);
+        int seconds = script.between(70, 130);
+        script.run(stopWritesByMqAdmin(group));
+        script.pause(31, 60);
+        script.add("kill %s %d", group, seconds);
+        script.pause(seconds + 15, seconds + 45);
+        script.run(reversals.remove(0));
+        script.pause(10, 60);
     }
 
     private String stopWritesByMqAdmin(String group) {
         return stopWrites(
-                chance(65)
+                script.chance(65)
                         ? "mqadmin wipeWritePerm -b %s"
                         : "mqadmin updateBrokerConfig -b %s -k brokerPermission -v 4",
                 group,
@@ -190,189 +177,215 @@ public final class Generator {
         return command.formatted(group) + options;
     }
 
-    private void stagingCopy() {
-        String group = oneOf(groups);
-        if (chance(40)) {
-            add("kill %s %d", group, between(30, 70));
+    /** The cluster moves to new machines, or one group does not return after a power cut. */
+    private void failureOfSite() {
+        if (script.nameServers == 1 && script.elected.isEmpty() && script.chance(script.slaved.isEmpty() ? 20 : 70)) {
+            script.add("relocate %d", script.between(0, 20));
+            script.pause(20, 40);
+            return;
         }
-        add("staging %s %d", slaved.contains(group) || elected.contains(group) ? group + "-2" : group, between(10, 40));
-        pause(10, 70);
+        for (int number = 1; number <= script.nameServers; number++) {
+            script.add("kill nameserver%d 5", number);
+        }
+        script.add("kill %s 100", script.oneOf(script.groups));
+        script.pause(25, 60);
+        script.run(change());
+        script.pause(60, 80);
+    }
+
+    private void stagingCopy() {
+        String group = script.oneOf(script.groups);
+        if (script.chance(40)) {
+            script.add("kill %s %d", group, script.between(30, 70));
+        }
+        script.add(
+                "staging %s %d",
+                script.slaved.contains(group) || script.elected.contains(group) ? group + "-2" : group,
+                script.between(10, 40));
+        script.pause(10, 70);
     }
 
     private void outageAfterChange() {
-        boolean isQuiet = hasNamedKeys && chance(50);
+        boolean isQuiet = hasNamedKeys && script.chance(50);
         if (isQuiet) {
-            add("stop keyed");
+            script.add("stop keyed");
         }
-        run(change());
-        pause(isQuiet ? 50 : 0, 80);
-        int seconds = between(isQuiet ? 110 : 20, 150);
-        add("%s", outage(seconds));
+        script.run(change());
+        script.pause(isQuiet ? 50 : 0, 80);
+        int seconds = script.between(isQuiet ? 110 : 20, 150);
+        script.add("%s", outage(seconds));
         if (isQuiet) {
-            add("start keyed");
+            script.add("start keyed");
         }
-        pause(seconds / 2, seconds);
-        if (chance(30)) {
-            run("doctor");
+        script.pause(seconds / 2, seconds);
+        if (script.chance(30)) {
+            script.run("doctor");
         }
-        pause(seconds / 2, seconds / 2 + 20);
+        script.pause(seconds / 2, seconds / 2 + 20);
     }
 
     private void mishapInChange() {
-        String command = canRestart() && chance(50) ? RESTART : change();
+        String command = canRestart() && script.chance(50) ? RESTART : change();
         String moment = moment(command);
-        boolean isInterrupted = chance(command.endsWith(RESTART) ? 80 : 50);
-        add("at %s %s", moment, isInterrupted ? "interrupt" : outage(between(3, 60)));
-        run(command);
+        boolean isInterrupted = script.chance(command.endsWith(RESTART) ? 80 : 50);
+        script.add("at %s %s", moment, isInterrupted ? "interrupt" : outage(script.between(3, 60)));
+        script.run(command);
         // A restart has many steps, so it is worth interrupting again.
         for (int again = isInterrupted && command.endsWith(RESTART) ? 3 : 0; again > 0; again--) {
-            add("at %s interrupt", moment(command));
-            add("retry");
+            script.add("at %s interrupt", moment(command));
+            script.add("retry");
         }
-        pause(0, 70);
-        if (chance(80)) {
-            add("retry");
+        script.pause(0, 70);
+        if (script.chance(80)) {
+            script.add("retry");
         }
-        pause(5, 45);
+        script.pause(5, 45);
     }
 
     /** Most requests of a long command only poll, so most mishaps follow one that has changed something. */
     private String moment(String command) {
         if (command.endsWith(RESTART)) {
-            return chance(70) ? between(1, 10) + " fence" : between(1, 4) + " slots";
+            return script.chance(70) ? script.between(1, 10) + " fence" : script.between(1, 4) + " slots";
         }
-        if (isAboutOrder && chance(50)) {
-            return between(1, 3) + " slots";
+        if (isAboutOrder && script.chance(50)) {
+            return script.between(1, 3) + " slots";
         }
-        return between(3, isAboutOrder ? 120 : 25) + " request";
+        return script.between(3, isAboutOrder ? 120 : 25) + " request";
     }
 
     private void changesInOutage() {
-        int seconds = between(60, 120);
-        String group = oneOf(groups);
-        int kind = random.nextInt(100);
+        int seconds = script.between(60, 120);
+        String group = script.oneOf(script.groups);
+        int kind = script.between(0, 99);
         if (kind < 25) {
-            add("freeze %s %d", group, EXPIRY_SECONDS + seconds);
-            add("wait %d", EXPIRY_SECONDS);
+            script.add("freeze %s %d", group, EXPIRY_SECONDS + seconds);
+            script.add("wait %d", EXPIRY_SECONDS);
         } else {
-            add("%s", kind < 80 ? "kill " + group + " " + seconds : outage(seconds));
+            script.add(
+                    "%s",
+                    kind < 80
+                            ? "kill " + (script.slaved.contains(group) ? script.serversOf(group) : group) + " "
+                                    + seconds
+                            : outage(seconds));
         }
-        pause(1, 20);
+        script.pause(1, 35);
         // Without the state of its only controller, a group that is down needs a forced election.
-        if (chance(nameServers > 1 ? 10 : elected.isEmpty() ? 25 : 0)) {
-            add("wipe %s %d", nameServer(), between(1, 5));
-            pause(8, 15);
+        if (script.chance(script.nameServers > 1 ? 10 : script.elected.isEmpty() ? 25 : 0)) {
+            script.add("wipe %s %d", script.nameServer(), script.between(1, 5));
+            script.pause(8, 15);
         }
-        for (int changes = between(1, 3); changes > 0; changes--) {
-            run(change());
-            pause(0, 5);
+        for (int changes = script.between(1, 3); changes > 0; changes--) {
+            script.run(change());
+            script.pause(0, 5);
         }
-        if (chance(20)) {
-            add("powercut %d", between(5, 30));
-        } else if (chance(45)) {
+        if (script.chance(20)) {
+            script.add("powercut %d", script.between(5, 30));
+        } else if (script.chance(45)) {
             // The group returns while those that have the changes are down.
-            groups.stream()
+            script.groups.stream()
                     .filter(other -> !other.equals(group))
-                    .forEach(other -> add("kill %s %d", other, seconds + 20));
-            if (!isAboutOrder && groups.size() == 2 && chance(40)) {
-                pause(2, seconds + 15);
-                run(chance(50) ? "broker remove " + groups.get(1 - groups.indexOf(group)) + " --yes" : change());
+                    .forEach(other -> script.add("kill %s %d", other, seconds + 20));
+            if (!isAboutOrder && script.groups.size() == 2 && script.chance(40)) {
+                script.pause(2, seconds + 15);
+                script.run(
+                        script.chance(50)
+                                ? "broker remove " + script.groups.get(1 - script.groups.indexOf(group)) + " --yes"
+                                : change());
             }
         }
-        pause(seconds, seconds + 20);
+        script.pause(seconds, seconds + 20);
     }
 
     /** Only a consumer that lags can take a key's messages in the wrong order. */
     private void backlog() {
-        String consumer = oneOf(consumers);
-        String group = oneOf(groups);
-        boolean isReplay = chance(60);
+        String consumer = script.oneOf(consumers);
+        String group = script.oneOf(script.groups);
+        boolean isReplay = script.chance(60);
         if (!isReplay) {
-            add("stop %s", consumer);
-            pause(10, 30);
+            script.add("stop %s", consumer);
+            script.pause(10, 30);
         }
-        if (isReplay && reversals.isEmpty() && !usesOnlyMqAdmin && chance(70)) {
+        if (isReplay && reversals.isEmpty() && !usesOnlyMqAdmin && script.chance(70)) {
             // There and back again.
-            run(drain(group));
-            pause(5, 20);
-            run(reversals.remove(0));
+            script.run(drain(group));
+            script.pause(5, 20);
+            script.run(reversals.remove(0));
         } else {
-            run(change());
+            script.run(change());
         }
-        pause(15, 60);
-        add("%s %s", isReplay ? "replay" : "start", consumer);
-        if (chance(70)) {
-            add("%s %s %d", oneOf(List.of("freeze", "freeze", "slow", "isolate")), group, between(10, 30));
+        script.pause(15, 60);
+        script.add("%s %s", isReplay ? "replay" : "start", consumer);
+        if (script.chance(70)) {
+            script.add(
+                    "%s %s %d",
+                    script.oneOf(List.of("freeze", "freeze", "slow", "isolate")), group, script.between(10, 30));
         }
-        pause(20, 60);
+        script.pause(20, 60);
     }
 
     private String outage(int seconds) {
-        if (chance(15)) {
-            return oneOf(List.of("kill", "freeze", "isolate")) + " " + nameServer() + " " + seconds;
+        if (script.chance(15)) {
+            return script.oneOf(List.of("kill", "freeze", "isolate")) + " " + script.nameServer() + " " + seconds;
         }
-        String group = oneOf(groups);
-        String target = elected.contains(group) ? group + oneOf(List.of("", "-master", "-master", "-2")) : group;
-        String verb = oneOf(List.of(
+        String group = script.oneOf(script.groups);
+        String target = script.serversOf(group);
+        String verb = script.oneOf(List.of(
                 "kill", "kill", "kill", "kill", "kill", "freeze", "freeze", "fill", "isolate", "cut", "slow", "reset",
                 "copy", "restore"));
         if (verb.equals("restore")) {
-            add("snapshot %s", target);
-            pause(5, 30);
+            script.add("snapshot %s", target);
+            script.pause(5, 30);
         }
-        String other = chance(50) ? nameServer() : oneOf(groups);
+        String other = script.chance(50) ? script.nameServer() : script.oneOf(script.groups);
         return verb + " " + target + " " + seconds + (verb.equals("cut") ? " " + other : "");
-    }
-
-    private String nameServer() {
-        return "nameserver" + between(1, nameServers);
     }
 
     /** Several commands are separated by semicolons. */
     private String change() {
-        if (!reversals.isEmpty() && chance(65)) {
+        if (!reversals.isEmpty() && script.chance(65)) {
             return reversals.remove(0);
         }
-        if (usesOnlyMqAdmin || (isAboutOrder && chance(15))) {
+        if (usesOnlyMqAdmin || (isAboutOrder && script.chance(15))) {
             return changeByMqAdmin();
         }
-        if (!groups.contains("c") && chance(isAboutOrder ? 20 : 5)) {
-            groups.add("c");
+        if (!script.groups.contains("c") && script.chance(isAboutOrder ? 20 : 5)) {
+            script.groups.add("c");
             return "broker add c --yes";
         }
         return isAboutOrder ? moveOfKeys() : changeOfCatalog();
     }
 
     private String changeByMqAdmin() {
-        if (reversals.isEmpty() && chance(50)) {
-            return stopWritesByMqAdmin(oneOf(groups));
+        if (reversals.isEmpty() && script.chance(50)) {
+            return stopWritesByMqAdmin(script.oneOf(script.groups));
         }
-        boolean hasFewerWriteQueues = chance(25);
-        queues += hasFewerWriteQueues ? 0 : between(1, 4);
-        return "mqadmin updateTopic -t orders -r " + queues + " -w " + (hasFewerWriteQueues ? between(1, 4) : queues);
+        boolean hasFewerWriteQueues = script.chance(25);
+        queues += hasFewerWriteQueues ? 0 : script.between(1, 4);
+        return "mqadmin updateTopic -t orders -r " + queues + " -w "
+                + (hasFewerWriteQueues ? script.between(1, 4) : queues);
     }
 
     private String moveOfKeys() {
-        int kind = random.nextInt(100);
-        String group = oneOf(groups);
+        int kind = script.between(0, 99);
+        String group = script.oneOf(script.groups);
         if (kind < 30 && reversals.isEmpty()) {
             return drain(group);
         } else if (kind < 40 && reversals.isEmpty()) {
-            if (chance(30)) {
+            if (script.chance(30)) {
                 return stopWrites("config set brokerPermission=4 --broker %s", group, " --yes");
             }
             reversals.add("fence lift " + group);
             return "fence set " + group + " --yes";
         } else if (kind < 50 && canRestart()) {
             return RESTART;
-        } else if (kind < 65 && !elected.isEmpty()) {
-            return "broker elect " + oneOf(elected) + " --yes";
+        } else if (kind < 65 && !script.elected.isEmpty()) {
+            return "broker elect " + script.oneOf(script.elected) + " --yes";
         } else if (kind < 72 && reversals.isEmpty()) {
-            return "fence set " + group + " --for " + between(20, 150) + "s --yes";
+            return "fence set " + group + " --for " + script.between(20, 150) + "s --yes";
         } else if (kind < 82) {
-            return "topic update orders --write-queues " + between(1, 4) + " --yes";
+            return "topic update orders --write-queues " + script.between(1, 4) + " --yes";
         }
-        queues += between(1, 4);
+        queues += script.between(1, 4);
         return "topic update orders --queues " + queues;
     }
 
@@ -382,48 +395,25 @@ public final class Generator {
     }
 
     private boolean canRestart() {
-        return isAboutOrder && !usesOnlyMqAdmin && nameServers == 3 && reversals.isEmpty();
+        return isAboutOrder && !usesOnlyMqAdmin && script.nameServers == 3 && reversals.isEmpty();
     }
 
     private String changeOfCatalog() {
-        int kind = random.nextInt(100);
+        int kind = script.between(0, 99);
         if (kind < 45) {
             String user = Names.REVOCABLE_USERS.get(revoked++ % Names.REVOCABLE_USERS.size());
-            return oneOf(List.of("user delete %s --yes", "user update %s --disable", "acl revoke %s Topic:probe"))
+            return script.oneOf(
+                            List.of("user delete %s --yes", "user update %s --disable", "acl revoke %s Topic:probe"))
                     .formatted(user);
         } else if (kind < 72) {
             return "topic delete scratch --yes;topic create scratch --queues 2";
         } else if (kind < 90) {
-            return "topic update archive --queues " + between(9, 14);
+            return "topic update archive --queues " + script.between(9, 14);
         }
-        return oneOf(List.of(
-                "acl grant " + oneOf(Names.REVOCABLE_USERS) + " Get Topic:orders",
-                "group create audit" + between(1, 3),
+        return script.oneOf(List.of(
+                "acl grant " + script.oneOf(Names.REVOCABLE_USERS) + " Get Topic:orders",
+                "group create audit" + script.between(1, 3),
                 "quota set --topic archive --messages-in 100000",
-                "config set fileReservedTime=" + between(48, 96) + " --yes"));
-    }
-
-    private void run(String commands) {
-        add("run %s", commands);
-    }
-
-    private void pause(int minSeconds, int maxSeconds) {
-        add("wait %d", between(minSeconds, maxSeconds));
-    }
-
-    private void add(String format, Object... arguments) {
-        steps.add(Step.parse(String.format(Locale.ROOT, format, arguments)));
-    }
-
-    private int between(int min, int max) {
-        return random.nextInt(min, max + 1);
-    }
-
-    private boolean chance(int percent) {
-        return random.nextInt(100) < percent;
-    }
-
-    private <T> T oneOf(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
+                "config set fileReservedTime=" + script.between(48, 96) + " --yes"));
     }
 }

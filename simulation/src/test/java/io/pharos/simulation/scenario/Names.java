@@ -21,6 +21,9 @@ public final class Names {
 
     public static final List<String> REVOCABLE_USERS = List.of("temp1", "temp2", "temp3");
 
+    /** Has a right to {@link #SCRATCH}, which ends with that topic's deletion. */
+    public static final String FORMER_OWNER = "former";
+
     private Names() {}
 
     /** A client such as {@code go-keyed-2} is another instance of the program {@code go-keyed}. */

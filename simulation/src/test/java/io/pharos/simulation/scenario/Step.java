@@ -14,7 +14,7 @@ public record Step(Verb verb, List<String> arguments) {
             "mqadmin updateBrokerConfig -b %s -k brokerPermission -v 4",
                     "mqadmin updateBrokerConfig -b %s -k brokerPermission -v 6");
 
-    /** A target is a server such as {@code nameserver2} or {@code a-1}, a whole group such as {@code a}, or {@code a-master}. */
+    /** A target is a server such as {@code nameserver2} or {@code a-1}, a whole group such as {@code a}, {@code a-master}, or its first slave {@code a-slave}. */
     public enum Verb {
         /** {@code nameservers COUNT}. */
         NAMESERVERS,
@@ -22,15 +22,22 @@ public record Step(Verb verb, List<String> arguments) {
         GROUP,
         /** {@code skew TARGET SECONDS}: how far the wall clock is ahead, from the start. */
         SKEW,
+        /** {@code set GROUP KEY=VALUE...}: settings of a group's brokers. */
+        SET,
         /** {@code limit command|delay SECONDS}: no command may take longer, or no message may wait longer for a consumer. */
         LIMIT,
         /**
-         * {@code start CLIENT [shared]}. A producer such as {@code go-keyed-2} is another instance of {@code go-keyed}. It has
-         * keys of its own, or with {@code shared} takes turns on those of the first.
+         * {@code start CLIENT [shared|failing]}. A client such as {@code go-keyed-2} is another instance of {@code go-keyed}. A
+         * producer has keys of its own, or with {@code shared} takes turns on those of the first. If a group's first consumer
+         * is {@code failing}, its listeners fail and hang on some messages.
          */
         START,
         /** {@code stop CLIENT}. */
         STOP,
+        /** {@code crash CLIENT SECONDS}: kills an application, and starts it again after that time. */
+        CRASH,
+        /** {@code hang CLIENT SECONDS}: freezes a consumer. */
+        HANG,
         /** {@code replay CLIENT}: stops a consumer, resets its group to the oldest message, and starts it. */
         REPLAY,
         /** {@code wait SECONDS}. */
@@ -52,8 +59,12 @@ public record Step(Verb verb, List<String> arguments) {
         KILL,
         /** {@code freeze TARGET SECONDS}. */
         FREEZE,
-        /** {@code fill TARGET SECONDS}: fills the disks. */
+        /** {@code unplug TARGET SECONDS}: as {@code kill}, but the disks may lose what was not flushed. */
+        UNPLUG,
+        /** {@code fill TARGET SECONDS [all]}: fills the disks to 98 %, or to the last byte. */
         FILL,
+        /** {@code break TARGET SECONDS}: the disks return errors. After the repair, the servers are restarted. */
+        BREAK,
         /** {@code isolate TARGET SECONDS}: cuts the machines off from all others. */
         ISOLATE,
         /** {@code cut TARGET SECONDS OTHER}: cuts only the links between two targets. */
@@ -72,12 +83,17 @@ public record Step(Verb verb, List<String> arguments) {
         COPY,
         /** {@code staging TARGET SECONDS}: the same as a master, after the copy has had destructive changes under another name server. */
         STAGING,
-        /** {@code powercut SECONDS}: kills all servers, and starts the name servers so much later than the brokers. */
-        POWERCUT;
+        /** {@code powercut SECONDS}: unplugs all servers, and starts the name servers so much later than the brokers. */
+        POWERCUT,
+        /**
+         * {@code relocate SECONDS}: moves a cluster with fixed roles to new addresses and a new name server, and restarts the
+         * applications. The masters start so much later than the slaves.
+         */
+        RELOCATE;
 
         /** Whether it describes the cluster, and so applies before the first step. */
         public boolean isSetup() {
-            return this == NAMESERVERS || this == GROUP || this == SKEW || this == LIMIT;
+            return this == NAMESERVERS || this == GROUP || this == SKEW || this == SET || this == LIMIT;
         }
     }
 

@@ -1,80 +1,169 @@
 package io.pharos.simulation.internal.agent;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
+import io.pharos.simulation.internal.disk.Disk;
+import io.pharos.simulation.internal.disk.DiskChannel;
 import io.pharos.simulation.internal.runtime.Simulator;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.CopyOption;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** What rewritten code calls for files. They are real, but their times, flushes and free space are the machine's. */
+/** What rewritten code calls for files. They are real, but their times, flushes, errors and free space are the machine's. */
 public final class DiskHooks {
     private static final Simulator SIMULATOR = Simulator.get();
-    private static final long DISK_BYTES = 100L << 30;
-    private static final int MAX_FLUSH_NANOS = 1_000_000;
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final AtomicReference<@Nullable FileStore> ANY_STORE = new AtomicReference<>();
 
     private DiskHooks() {}
 
-    /** Replaces {@link FileChannel#open(Path, OpenOption...)}, so that a kill closes the file. */
+    private static Disk disk() {
+        return SIMULATOR.currentProcess().machine().disk();
+    }
+
+    /** Replaces {@link FileChannel#open(Path, OpenOption...)}. A kill closes the file. */
     public static FileChannel open(Path path, OpenOption... options) throws IOException {
-        return owned(FileChannel.open(path, options));
+        return SIMULATOR.isSimulated() ? owned(disk().open(path, options)) : FileChannel.open(path, options);
     }
 
     /** Replaces {@link FileChannel#tryLock()}, so that a kill releases the lock however its file was opened. */
     public static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-        return owned(channel).tryLock();
+        return (SIMULATOR.isSimulated() ? owned(channel) : channel).tryLock();
     }
 
     private static FileChannel owned(FileChannel channel) {
-        if (SIMULATOR.isSimulated()) {
-            SIMULATOR.currentProcess().own(channel, channel::isOpen);
-        }
+        SIMULATOR.currentProcess().own(channel, channel::isOpen);
         return channel;
     }
 
-    /** Replaces {@link FileChannel#force}. A flush only takes time, because a kill loses nothing that was written. */
-    public static void force(FileChannel channel, boolean metadata) throws ClosedChannelException {
+    /** Replaces {@link Files#newOutputStream}. */
+    public static OutputStream newOutputStream(Path path, OpenOption... options) throws IOException {
+        List<OpenOption> all =
+                new ArrayList<>(options.length == 0 ? List.of(CREATE, TRUNCATE_EXISTING) : List.of(options));
+        all.add(WRITE);
+        return Channels.newOutputStream(open(path, all.toArray(OpenOption[]::new)));
+    }
+
+    /** Replaces {@link Files#write(Path, byte[], OpenOption...)}. */
+    public static Path write(Path path, byte[] bytes, OpenOption... options) throws IOException {
+        try (OutputStream out = newOutputStream(path, options)) {
+            out.write(bytes);
+        }
+        return path;
+    }
+
+    /** Replaces {@link Files#write(Path, Iterable, OpenOption...)}. */
+    public static Path write(Path path, Iterable<? extends CharSequence> lines, OpenOption... options)
+            throws IOException {
+        StringBuilder text = new StringBuilder();
+        lines.forEach(line -> text.append(line).append('\n'));
+        return writeString(path, text, options);
+    }
+
+    /** Replaces {@link Files#writeString(Path, CharSequence, OpenOption...)}. */
+    public static Path writeString(Path path, CharSequence text, OpenOption... options) throws IOException {
+        return write(path, text.toString().getBytes(UTF_8), options);
+    }
+
+    /** Replaces {@link Files#copy(Path, Path, CopyOption...)}. The copy needs space, and is flushed at once. */
+    public static Path copy(Path from, Path to, CopyOption... options) throws IOException {
+        if (SIMULATOR.isSimulated()) {
+            disk().allocate(Files.size(from));
+            replacing(to, options);
+        }
+        return Files.copy(from, to, options);
+    }
+
+    /** Replaces {@link Files#move}. */
+    public static Path move(Path from, Path to, CopyOption... options) throws IOException {
+        if (!SIMULATOR.isSimulated() || !Files.exists(from)) {
+            return Files.move(from, to, options);
+        }
+        replacing(to, options);
+        Files.move(from, to, options);
+        disk().moved(from, to);
+        return to;
+    }
+
+    private static void replacing(Path target, CopyOption... options) throws IOException {
+        Set<CopyOption> all = Set.copyOf(List.of(options));
+        if (all.contains(StandardCopyOption.REPLACE_EXISTING) || all.contains(StandardCopyOption.ATOMIC_MOVE)) {
+            disk().deleting(target);
+        }
+    }
+
+    /** Replaces {@link Files#delete}. */
+    public static void delete(Path path) throws IOException {
+        if (SIMULATOR.isSimulated()) {
+            disk().deleting(path);
+        }
+        Files.delete(path);
+    }
+
+    /** Replaces {@link Files#deleteIfExists}. */
+    public static boolean deleteIfExists(Path path) throws IOException {
+        if (SIMULATOR.isSimulated()) {
+            disk().deleting(path);
+        }
+        return Files.deleteIfExists(path);
+    }
+
+    /** Replaces {@link Files#readString(Path)}, so that a machine has another boot id after a power failure. */
+    public static String readString(Path path) throws IOException {
+        return SIMULATOR.isSimulated() && path.equals(BOOT_ID)
+                ? SIMULATOR.currentProcess().machine().name() + "-" + disk().powerFailures()
+                : Files.readString(path);
+    }
+
+    /** Replaces {@link FileChannel#force}. No flush reaches the real disk. */
+    public static void force(FileChannel channel, boolean metadata) throws IOException {
         if (!channel.isOpen()) {
             throw new ClosedChannelException();
         }
-        waitForDisk();
+        if (channel instanceof DiskChannel) {
+            channel.force(metadata);
+        } else if (SIMULATOR.isSimulated()) {
+            disk().flush();
+        }
     }
 
     /** Replaces {@link MappedByteBuffer#force()}. */
     public static MappedByteBuffer force(MappedByteBuffer buffer) {
-        waitForDisk();
-        return buffer;
+        try {
+            if (SIMULATOR.isSimulated()) {
+                disk().flush();
+            }
+            return buffer;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     /** Replaces {@link MappedByteBuffer#force(int, int)}. */
     public static MappedByteBuffer force(MappedByteBuffer buffer, int index, int length) {
         return force(buffer);
-    }
-
-    private static void waitForDisk() {
-        if (SIMULATOR.isSimulated()) {
-            boolean interrupted = Thread.interrupted();
-            try {
-                // A sleep keeps a permit of LockSupport for the program's next park.
-                Thread.sleep(0, SIMULATOR.random().nextInt(1, MAX_FLUSH_NANOS));
-            } catch (InterruptedException meanwhile) {
-                interrupted = true;
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 
     /** Replaces {@link Files#getFileStore}, which reads the table of mounts each time. */
@@ -88,14 +177,12 @@ public final class DiskHooks {
 
     /** Replaces {@link FileStore#getTotalSpace}. */
     public static long getTotalSpace(FileStore store) {
-        return DISK_BYTES;
+        return Disk.TOTAL_BYTES;
     }
 
     /** Replaces {@link FileStore#getUsableSpace}. */
     public static long getUsableSpace(FileStore store) {
-        boolean full =
-                SIMULATOR.isSimulated() && SIMULATOR.currentProcess().machine().isDiskFull();
-        return DISK_BYTES / 100 * (full ? 2 : 80);
+        return SIMULATOR.isSimulated() ? disk().freeBytes() : Disk.TOTAL_BYTES;
     }
 
     /** Replaces {@link FileStore#getUnallocatedSpace}. */

@@ -45,7 +45,9 @@ final class Redirects {
                 .add(FileChannel.class, DiskHooks.class, "open", "tryLock", "force")
                 .add(MappedByteBuffer.class, DiskHooks.class, "force")
                 .add(FileStore.class, DiskHooks.class, "getTotalSpace", "getUsableSpace", "getUnallocatedSpace")
-                .add(Files.class, DiskHooks.class, "getFileStore", "getLastModifiedTime");
+                .add(Files.class, DiskHooks.class, "getFileStore", "getLastModifiedTime", "readString")
+                .add(Files.class, DiskHooks.class, "newOutputStream", "write", "writeString", "copy")
+                .add(Files.class, DiskHooks.class, "move", "delete", "deleteIfExists");
     }
 
     private Redirects add(Class<?> owner, Class<?> hookClass, String... names) {

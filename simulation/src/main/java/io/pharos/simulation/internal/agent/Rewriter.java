@@ -21,7 +21,8 @@ final class Rewriter extends ClassVisitor {
             "java/net/ServerSocket", Type.getInternalName(IdleServerSocket.class),
             "java/util/Random", Type.getInternalName(RandomHooks.SeededRandom.class),
             "java/security/SecureRandom", Type.getInternalName(RandomHooks.SeededSecureRandom.class));
-    private static final Set<String> THREAD_QUERIES = Set.of("isAlive", "isInterrupted", "getState", "join");
+    private static final Set<String> THREAD_QUERIES =
+            Set.of("isAlive", "isInterrupted", "getState", "getStackTrace", "join");
 
     /** The JDK gives {@code Set.of} and {@code Map.of} another order in each JVM, which would change each run. */
     private static final Map<String, Object> SALTS = Map.of("SALT32L", 0L, "REVERSE", 0);

@@ -42,6 +42,7 @@ final class TcpChannel extends SocketChannel implements Selectable {
     private @Nullable String failure;
     private int unreadBytes;
     private boolean established;
+    private boolean isFromLoopback;
     private boolean connected;
     private boolean endOfInput;
     private boolean endOfOutput;
@@ -66,7 +67,7 @@ final class TcpChannel extends SocketChannel implements Selectable {
         InetAddress host = target.getAddress().isLoopbackAddress() ? own : target.getAddress();
         InetSocketAddress from = new InetSocketAddress(own, network.ephemeralPort());
         InetSocketAddress to = new InetSocketAddress(host, target.getPort());
-        open(from, to).send(() -> arriveAt(from, to));
+        open(from, to).send(() -> arriveAt(from, to, target.getAddress().isLoopbackAddress()));
         return false;
     }
 
@@ -78,7 +79,7 @@ final class TcpChannel extends SocketChannel implements Selectable {
         return wire;
     }
 
-    private void arriveAt(InetSocketAddress from, InetSocketAddress to) {
+    private void arriveAt(InetSocketAddress from, InetSocketAddress to, boolean isLoopback) {
         ListeningChannel listener = network.listener(to);
         if (closed) {
             return;
@@ -92,6 +93,7 @@ final class TcpChannel extends SocketChannel implements Selectable {
         accepted.peer = this;
         accepted.established = true;
         accepted.connected = true;
+        accepted.isFromLoopback = isLoopback;
         accepted.open(to, from).send(() -> {
             established = true;
             changed();
@@ -308,6 +310,10 @@ final class TcpChannel extends SocketChannel implements Selectable {
 
     @Override
     public @Nullable InetSocketAddress getRemoteAddress() {
+        if (isFromLoopback) {
+            return new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), requireNonNull(remote).getPort());
+        }
         return connected ? remote : null;
     }
 

@@ -1,14 +1,17 @@
 package io.pharos.simulation.internal.runtime;
 
+import io.pharos.simulation.internal.disk.Disk;
 import java.net.InetAddress;
 import java.time.Duration;
 
-/** A simulated host, with its own address, wall clock and free disk space. Its files are real. */
+/** A simulated host, with its own address, wall clock and disk. */
 public final class Machine {
+    private static final int MAX_FLUSH_NANOS = 1_000_000;
+
     private final String name;
-    private final InetAddress address;
+    private final Disk disk = new Disk(Simulator.get()::nanos, Machine::waitForFlush);
+    private InetAddress address;
     private long wallOffsetMillis;
-    private boolean diskFull;
 
     /** Its wall clock differs from the simulator's by the skew. */
     public Machine(String name, InetAddress address, Duration skew) {
@@ -37,14 +40,27 @@ public final class Machine {
         wallOffsetMillis += step.toMillis();
     }
 
-    /** Whether its disk reports almost no free space. Writes still succeed. */
-    public boolean isDiskFull() {
-        return diskFull;
+    /** Gives it another address. No process of it may run. */
+    public void moveTo(InetAddress newAddress) {
+        address = newAddress;
     }
 
-    /** Fills or frees the disk. */
-    public void setDiskFull(boolean full) {
-        diskFull = full;
+    /** Its only disk. */
+    public Disk disk() {
+        return disk;
+    }
+
+    private static void waitForFlush() {
+        boolean interrupted = Thread.interrupted();
+        try {
+            // A sleep keeps a permit of LockSupport for the program's next park.
+            Thread.sleep(0, Simulator.get().random().nextInt(1, MAX_FLUSH_NANOS));
+        } catch (InterruptedException meanwhile) {
+            interrupted = true;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

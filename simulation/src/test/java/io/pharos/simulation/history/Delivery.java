@@ -1,0 +1,54 @@
+package io.pharos.simulation.history;
+
+import java.util.Locale;
+
+/** One call of a consumer's listener. It never ends if the consumer is killed in it. */
+public final class Delivery extends Period {
+    public final Send send;
+
+    /** Differs between two runs of one client. */
+    public final int process;
+
+    private boolean hasFailed;
+    private boolean isConfirmed;
+    private boolean isOverdue;
+
+    Delivery(double start, Send send, int process) {
+        super(start);
+        this.send = send;
+        this.process = process;
+    }
+
+    void fail() {
+        hasFailed = true;
+    }
+
+    /** Whether the listener has reported a failure. */
+    public boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** An HTTP worker has finished all messages of a response at this time. */
+    public void releaseAt(double time) {
+        isOverdue = time > start() + Subscription.INVISIBLE_SECONDS - 1;
+    }
+
+    /** Whether an HTTP worker has held it for its whole invisible time. */
+    public boolean isOverdue() {
+        return isOverdue;
+    }
+
+    public void confirm() {
+        isConfirmed = true;
+    }
+
+    /** Whether the application has seen its acknowledgement succeed. Only HTTP consumers see that. */
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    @Override
+    public String toString() {
+        return String.format(Locale.ROOT, "%.1f s%s", start(), hasFailed ? " (failed)" : "");
+    }
+}

@@ -1,0 +1,175 @@
+package io.pharos.simulation.scenario;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Applications whose listeners fail, hang and die, on brokers that fail over and whose disks fail. */
+final class DeliveryScenario {
+    private static final List<String> CONSUMERS =
+            List.of("plain", "popping", "keys", "http", "orderly", "apache-plain", "apache-orderly");
+
+    private final Script script;
+    private final List<String> consumers = new ArrayList<>();
+    private boolean hasTransactions;
+
+    DeliveryScenario(Script script) {
+        this.script = script;
+    }
+
+    void write() {
+        cluster();
+        clients();
+        for (int episodes = script.between(3, 5); episodes > 0; episodes--) {
+            episode();
+        }
+    }
+
+    private void cluster() {
+        script.addGroup("a", 75, 40, "");
+        if (script.chance(40)) {
+            script.groups.remove("b");
+        } else {
+            script.addGroup("b", 0, 25, "");
+        }
+        script.nameServers = script.chance(script.elected.isEmpty() ? 20 : 60) ? 3 : 1;
+        script.add("nameservers %d", script.nameServers);
+        for (String group : script.groups) {
+            if (script.chance(50)) {
+                script.add("set %s flushDiskType=SYNC_FLUSH", group);
+            }
+            // With several segments, a full disk would delete unread messages.
+            script.add(
+                    "set %s cleanFileForciblyEnable=false mappedFileSizeCommitLog=%d",
+                    group, script.oneOf(List.of(1 << 16, 1 << 20)));
+        }
+    }
+
+    private void clients() {
+        if (script.chance(30)) {
+            script.run("topic update orders --dedup 30m");
+        }
+        List<String> groups = Stream.concat(
+                        Stream.of(script.oneOf(CONSUMERS), script.oneOf(List.of("popping", "keys", "plain"))),
+                        CONSUMERS.stream().filter(name -> script.chance(8)))
+                .distinct()
+                .toList();
+        for (String group : groups) {
+            script.add("start %s %s", group, script.chance(70) ? "failing" : "");
+            consumers.add(group);
+        }
+        script.add("start %s", script.oneOf(List.of("keyed", "keyed", "keyed", "http-keyed")));
+        script.startSome(25, "keyless", "http-keyless", "apache-sync");
+        hasTransactions = script.chance(60);
+        if (hasTransactions) {
+            script.add("start transactions");
+        }
+        for (String group : groups) {
+            if (script.chance(40)) {
+                script.pause(1, 10);
+                script.add("start %s-2", group);
+                consumers.add(group + "-2");
+            }
+        }
+        script.pause(15, 30);
+    }
+
+    private void episode() {
+        String group = script.chance(70) ? "a" : script.oneOf(script.groups);
+        int kind = script.between(0, 99);
+        if (kind < 50) {
+            if (script.chance(30)) {
+                applicationFails();
+                script.pause(0, 10);
+            }
+            if (script.elected.contains(group)) {
+                failover(group);
+            } else {
+                serverFails(group);
+            }
+        } else if (kind < 62) {
+            script.add("powercut %d", script.between(0, 10));
+            script.pause(30, 70);
+        } else if (kind < 74) {
+            backlogInOutage(group);
+        } else if (kind < 90) {
+            applicationFails();
+            script.pause(20, 90);
+        } else {
+            plannedChange(group);
+        }
+    }
+
+    private void applicationFails() {
+        String consumer = script.oneOf(consumers);
+        int kind = script.between(0, 99);
+        if (kind < 25 && hasTransactions) {
+            script.add("crash transactions %d", script.between(2, 50));
+        } else if (kind < 85) {
+            script.add("%s %s %d", kind < 65 ? "crash" : "hang", consumer, script.between(2, 120));
+        } else {
+            script.add("stop %s", consumer);
+            script.pause(1, 20);
+            script.add("start %s", consumer);
+        }
+    }
+
+    /** A replica that lags, or a master that has lost its slaves, has another log than the next master. */
+    private void failover(String group) {
+        int seconds = script.between(5, 80);
+        int kind = script.between(0, 99);
+        if (kind < 15) {
+            script.add("cut %s-master %d %s", group, seconds, group);
+        } else {
+            if (kind < 55) {
+                String verb = script.oneOf(List.of("kill", "freeze", "isolate", "slow", "unplug"));
+                script.add("%s %s-slave %d", verb, group, script.between(4, 20));
+                script.pause(1, 15);
+            }
+            String verb = script.oneOf(List.of("kill", "kill", "unplug", "freeze", "isolate", "break", "fill", "wipe"));
+            // With a slave that is behind, a lost disk would leave the only copy to a forced election.
+            script.add("%s %s-master %d all", verb.equals("wipe") && kind < 55 ? "kill" : verb, group, seconds);
+        }
+        if (script.chance(25)) {
+            script.pause(3, 20);
+            script.add("kill %s-master %d", group, script.between(3, 30));
+        }
+        script.pause(seconds + 10, seconds + 40);
+    }
+
+    private void serverFails(String group) {
+        int seconds = script.between(3, 60);
+        String verb = script.oneOf(List.of("kill", "kill", "unplug", "unplug", "break", "fill", "freeze", "reset"));
+        script.add("%s %s %d all", verb, script.serversOf(group), seconds);
+        script.pause(seconds + 5, seconds + 40);
+    }
+
+    /** Only a backlog shows whether consumers go on while sends cannot. */
+    private void backlogInOutage(String group) {
+        String consumer = Names.programOf(script.oneOf(consumers));
+        List<String> instances = consumers.stream()
+                .filter(name -> Names.programOf(name).equals(consumer))
+                .toList();
+        instances.forEach(name -> script.add("stop %s", name));
+        script.pause(20, 40);
+        if (script.slaved.contains(group) && script.chance(50)) {
+            script.add("kill %s-1 110", group);
+        } else {
+            script.add("fill %s 110 all", group);
+        }
+        script.pause(5, 20);
+        instances.forEach(name -> script.add("start %s", name));
+        script.pause(120, 140);
+    }
+
+    private void plannedChange(String group) {
+        if (script.elected.contains(group) && script.chance(70)) {
+            script.run("broker elect " + group + " --yes");
+        } else if (script.groups.size() > 1) {
+            script.run("drain " + group + " --yes --deadline 3m");
+            script.pause(5, 20);
+            script.run("undrain " + group + " --yes");
+        }
+        script.pause(10, 40);
+    }
+}
