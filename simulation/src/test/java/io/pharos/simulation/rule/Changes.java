@@ -113,7 +113,11 @@ public final class Changes {
         return end;
     }
 
+    /** Open transactions send the keys through one queue too. */
     private boolean mayGather(Command command) {
+        if (history.hadChecker(command.start(), command.start())) {
+            return true;
+        }
         if (command.warnsRouteFollowers() && !command.promisesRouteFollowers()) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.pharos.broker.order.internal;
 
+import io.pharos.broker.request.internal.RelayedConnection;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Language;
@@ -19,19 +20,29 @@ final class RouteFollowers {
 
     private static final int MAX_CONNECTIONS = 16;
 
-    /** True for a connection on which Apache RocketMQ's proxy sends for gRPC producers. */
-    private final Map<Connection, Boolean> connections = new ConcurrentHashMap<>();
+    private final Map<Connection, Follower> connections = new ConcurrentHashMap<>();
 
-    private volatile @Nullable Connection uncounted;
+    private volatile @Nullable Follower uncounted;
 
     volatile boolean hasSent;
 
     /** See {@link io.pharos.protocol.internal.order.RouteUse#QUEUES_ONLY}. */
     volatile boolean usesQueuesOnly;
 
+    /** {@code isProxy}: Apache RocketMQ's proxy sends on it for gRPC producers. */
+    private record Follower(Connection connection, boolean isProxy, long sentNanos) {
+        /** The link of a replica that relays stays open after its client has turned to the master. */
+        boolean hasEndedBefore(long nanos) {
+            return connection instanceof RelayedConnection
+                    ? sentNanos - nanos < 0
+                    : !connection.isOpen() && connection.heardNanos() - nanos < 0;
+        }
+    }
+
     /** Notes a send that has chosen its own queue. */
     void add(SendMessage send, Exchange exchange) {
-        if (connections.containsKey(exchange.connection())) {
+        Connection connection = exchange.connection();
+        if (connections.containsKey(connection) && !(connection instanceof RelayedConnection)) {
             return;
         }
         Command command = exchange.command();
@@ -48,10 +59,11 @@ final class RouteFollowers {
         if (isProxy || command.language() != Language.JAVA || properties.contains(PopMode.ORDERING_KEY)) {
             usesQueuesOnly = true;
         }
+        Follower follower = new Follower(connection, isProxy, connection.heardNanos());
         if (connections.size() < MAX_CONNECTIONS) {
-            connections.put(exchange.connection(), isProxy);
+            connections.put(connection, follower);
         } else {
-            uncounted = exchange.connection();
+            uncounted = follower;
         }
     }
 
@@ -66,15 +78,11 @@ final class RouteFollowers {
 
     /** Forgets the connections that are closed, and have been silent since a time. */
     void forgetClosedBefore(long nanos) {
-        connections.keySet().removeIf(connection -> hasEnded(connection, nanos));
-        Connection last = uncounted;
-        if (last != null && hasEnded(last, nanos)) {
+        connections.values().removeIf(follower -> follower.hasEndedBefore(nanos));
+        Follower last = uncounted;
+        if (last != null && last.hasEndedBefore(nanos)) {
             uncounted = null;
         }
-    }
-
-    private static boolean hasEnded(Connection connection, long nanos) {
-        return !connection.isOpen() && connection.heardNanos() - nanos < 0;
     }
 
     boolean areGone() {
@@ -85,8 +93,8 @@ final class RouteFollowers {
     boolean areSeveral() {
         return uncounted != null
                 || connections.size() > CONNECTIONS_PER_PROXY
-                || connections.entrySet().stream()
-                                .map(each -> each.getValue() ? each.getKey().host() : each.getKey())
+                || connections.values().stream()
+                                .map(each -> each.isProxy ? each.connection.host() : each.connection)
                                 .collect(Collectors.toSet())
                                 .size()
                         > 1;
