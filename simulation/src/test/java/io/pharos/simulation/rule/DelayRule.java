@@ -159,19 +159,19 @@ public final class DelayRule {
         return needsOldQueues ? Excuse.OLD_QUEUES_DOWN : null;
     }
 
-    /** Consumers go on with a full disk. Those that pull without order also go on at a fixed slave that has the message. */
+    /** Consumers go on with a full disk. Those that pull without order also go on at a fixed slave that has the message. A commit needs a write. */
     private boolean delivers(String group, Reading reading, Send send, double from, double to) {
         List<Outage> own = conditions.outagesOf(group, from, to);
         boolean isAtSlave = conditions.hasFixedSlave(group)
                 && !reading.way.pops()
                 && !reading.isOrdered
-                && !send.isTransactional()
                 && conditions.outagesOf(group, send.start() - Conditions.NOTICE_SECONDS, to).stream()
                         .allMatch(outage -> Conditions.isOfFixedMaster(outage)
                                 && outage.kind == Verb.KILL
                                 && outage.start() > send.end() + 1);
         return conditions.serves(group, from, to)
                 || (conditions.isMember(group, from)
+                        && !send.isTransactional()
                         && (isAtSlave || own.stream().allMatch(outage -> outage.kind == Verb.FILL)));
     }
 

@@ -39,6 +39,14 @@ public final class LossRule {
         return check(new Excuses()).anyMatch(finding -> finding.kind() == Finding.Kind.LOST);
     }
 
+    /** Whether a fixed master may have lost records that its slave has. */
+    public boolean mayHaveLostData(String group) {
+        return conditions.outagesOf(group, 0, history.now()).stream()
+                .filter(Conditions::isOfFixedMaster)
+                .anyMatch(outage -> outage.kind == Verb.RESTORE
+                        || (outage.kind == Verb.UNPLUG && !conditions.flushesBeforeResponding(group)));
+    }
+
     private Stream<Finding> check(Reading reading, Excuses excuses) {
         List<Send> missing = history.sends.stream()
                 .filter(send -> send.topic.equals(reading.topic) && send.isAcknowledged())

@@ -1,5 +1,6 @@
 package io.pharos.simulation.run;
 
+import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.client.Applications;
 import io.pharos.simulation.cluster.Faults;
 import io.pharos.simulation.cluster.Operator;
@@ -24,6 +25,7 @@ final class Recovery {
             Pattern.compile("Remedy: (?:see 'pharos quota list'.*|[^'\n]*)'pharos ([^']+)'");
 
     private static final Pattern FINDING = Pattern.compile("(?m)^\\[(\\w+)] ");
+    private static final Pattern DIVERGED = Pattern.compile("\\[replication] (\\w+)/1 .* has diverged");
     private static final Pattern LAG = Pattern.compile("\"lag\":[1-9]");
     private static final int SETTLING_SECONDS = 45;
     private static final int REMEDY_ROUNDS = 6;
@@ -100,6 +102,7 @@ final class Recovery {
                     .map(remedy -> remedy.group(1))
                     .distinct()
                     .forEach(this::follow);
+            DIVERGED.matcher(doctor.output).results().forEach(slave -> replaceSlave(slave.group(1)));
             Time.sleep(10 * (round + 1));
             doctor = operator.run("doctor");
         }
@@ -111,6 +114,13 @@ final class Recovery {
                     .findFirst()
                     .orElse("doctor");
             findings.add(new Finding(Finding.Kind.NOT_RECOVERED, kind, report.strip()));
+        }
+    }
+
+    /** The manual's remedy for a fixed slave whose master has lost the end of its log. */
+    private void replaceSlave(String group) {
+        if (loss.mayHaveLostData(group)) {
+            faults.begin(Step.parse("wipe " + group + "-2 1"));
         }
     }
 
