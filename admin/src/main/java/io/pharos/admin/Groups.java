@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -89,6 +90,18 @@ public final class Groups {
     /** Sets the retry limit of an existing group, 0 or more. Its consumers may be running. */
     public void setMaxRetries(String group, int maxRetries) {
         session.change(() -> groups.update(session.scope(), group, maxRetries, Map.of()));
+    }
+
+    /**
+     * Sets the retry delays of an existing group's consumers that set none. They may be running.
+     *
+     * @param delays a range that doubles, such as {@code 1s..10m}; a list, such as {@code 5s,30s,5m}; or {@code default}
+     */
+    public void setBackoff(String group, String delays) {
+        session.change(() -> groups.update(
+                session.scope(),
+                group,
+                new GroupChange(null, null, Map.of()).withBackoff(Objects.requireNonNull(delays))));
     }
 
     /** The ten keys whose unacknowledged messages are oldest. Empty for a group without {@code key.max.inflight}. */

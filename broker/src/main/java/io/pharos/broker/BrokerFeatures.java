@@ -212,7 +212,8 @@ final class BrokerFeatures {
                 new DedupFeature(context, storage, state.topics, transactions, timers.timers(), threads.lookups()));
         features.add(new PrioritiesFeature());
         features.add(new BatchesFeature(context, storage, state.topics));
-        var send = features.add(new SendFeature(context, store, state.topics, consumers.clients, state.stats));
+        var send = features.add(new SendFeature(
+                context, store, state.topics, consumers.clients, state.stats, timers.timers()::trySchedule));
         return new Sends(timers, transactions, send);
     }
 

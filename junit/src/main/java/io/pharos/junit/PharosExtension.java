@@ -76,7 +76,7 @@ public final class PharosExtension
      * Creates a consumer group at the start, or now if the servers are running. Consumers create a group with the default settings
      * by themselves.
      *
-     * @param maxRetries how often the broker delivers a popped or lite message again before it becomes a dead letter
+     * @param maxRetries the retry limit of the consumers that set none, and of all that pop
      * @param attributes such as {@code lite.bind.topic}
      * @throws IllegalArgumentException if the broker refuses it
      */

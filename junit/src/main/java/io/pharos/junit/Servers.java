@@ -13,6 +13,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.RouteCodec;
@@ -137,24 +138,8 @@ final class Servers implements AutoCloseable {
     }
 
     void createGroup(String name, int maxRetries, boolean ordered, Map<String, String> attributes) {
-        GroupConfig defaults = GroupConfig.of(name);
-        create(
-                "group",
-                new CreateGroup(new GroupConfig(
-                        name,
-                        defaults.consumeEnable(),
-                        defaults.consumeFromMinEnable(),
-                        defaults.consumeBroadcastEnable(),
-                        ordered,
-                        defaults.retryQueueNums(),
-                        maxRetries,
-                        defaults.brokerId(),
-                        defaults.whichBrokerWhenConsumeSlowly(),
-                        defaults.notifyConsumerIdsChangedEnable(),
-                        defaults.groupSysFlag(),
-                        defaults.consumeTimeoutMinute(),
-                        attributes,
-                        defaults.others())));
+        GroupConfig group = GroupConfig.of(name).withOrder(ordered).withAttributes(attributes);
+        create("group", new CreateGroup(RetryPolicy.withLimit(group, maxRetries, true)));
     }
 
     private void create(String kind, Request request) {

@@ -1,5 +1,6 @@
 package io.pharos.spring;
 
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.Map;
  * changes. The startup fails if that is not possible. Immutable.
  *
  * @param name without the namespace
- * @param maxRetries the group's {@code retryMaxTimes}, which also limits the retries of pop listeners
+ * @param maxRetries the retry limit of the consumers that set none, and of all that pop
  * @param attributes such as {@code key.max.inflight} or {@code pop.broadcast}
  * @param connection a name in {@code pharos.connections.*}; empty for the default connection
  * @param ordered whether its gRPC consumers receive each queue in order. A listener has a setting of its own
@@ -35,6 +36,16 @@ public record DeclaredGroup(
     /** Returns a copy with this retry limit. */
     public DeclaredGroup withMaxRetries(int value) {
         return new DeclaredGroup(name, value, attributes, connection, ordered);
+    }
+
+    /**
+     * Returns a copy with the retry delays of the consumers that set none. They are the attribute {@code retry.backoff}.
+     *
+     * @param delays a range that doubles, such as {@code 1s..10m}, or a list, such as {@code 5s,30s,5m}
+     * @throws IllegalArgumentException if it has neither form
+     */
+    public DeclaredGroup withBackoff(String delays) {
+        return withAttribute(RetryBackoff.ATTRIBUTE, RetryBackoff.parse(delays).text());
     }
 
     /** Returns a copy with a further attribute. */

@@ -1,5 +1,7 @@
 package io.pharos.broker.send;
 
+import io.pharos.protocol.internal.retry.RetryPolicy;
+
 /** Provides the retry settings of groups. Thread-safe. */
 public interface RetryGroups {
 
@@ -9,6 +11,11 @@ public interface RetryGroups {
      * @throws io.pharos.protocol.frame.RequestFailed with code 26 when there is no such group and none may be created
      */
     Retry of(String group);
+
+    /** A group's retry policy. Not part of the public API. */
+    default RetryPolicy policyOf(String group) {
+        return RetryPolicy.DEFAULT;
+    }
 
     /** Whether a group is paused, so that the failures of its consumers use no retry. */
     default boolean isPaused(String group) {

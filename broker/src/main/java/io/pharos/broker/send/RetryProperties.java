@@ -3,6 +3,7 @@ package io.pharos.broker.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.topic.internal.parking.Parking;
+import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import java.util.List;
@@ -20,10 +21,13 @@ final class RetryProperties {
 
     /** A dead letter does not wait, so it can also do without these. What remains was stored before. */
     private static final List<String> OPTIONAL_WHEN_DEAD = List.of(
+            FailureCause.PROPERTY,
             MessageProperties.DELAY,
             MessageProperties.REAL_QUEUE,
             MessageProperties.REAL_TOPIC,
             MessageProperties.RETRY_TOPIC);
+
+    private static final int TIMER_BYTES = 512;
 
     private RetryProperties() {}
 
@@ -31,6 +35,11 @@ final class RetryProperties {
         String properties = message.properties();
         return properties.length() <= MessageProperties.MAX_BYTES / 3
                 || properties.getBytes(UTF_8).length <= MessageProperties.MAX_BYTES;
+    }
+
+    /** Whether a timer can add its properties. */
+    static boolean hasRoomForTimer(Message message) {
+        return message.properties().getBytes(UTF_8).length <= MessageProperties.MAX_BYTES - TIMER_BYTES;
     }
 
     /** Drops optional properties until the message fits, or none is left. */

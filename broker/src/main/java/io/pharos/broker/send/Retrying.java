@@ -3,6 +3,7 @@ package io.pharos.broker.send;
 import io.pharos.broker.feature.internal.ExtensionPoint;
 import io.pharos.broker.message.internal.StoreResponses;
 import io.pharos.broker.send.internal.RetryCounter;
+import io.pharos.broker.send.internal.RetryTimer;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.broker.storage.internal.MessageLookup.Scope;
@@ -17,8 +18,14 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.internal.retry.FailureCause;
+import io.pharos.protocol.internal.retry.RetryDelays;
+import io.pharos.protocol.internal.retry.RetryFields;
+import io.pharos.protocol.internal.retry.RetryPolicy;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
@@ -28,6 +35,7 @@ import io.pharos.protocol.route.TopicConfig;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
 import io.pharos.store.StoreRefused;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +43,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns messages that a consumer failed to process into retries or dead letters. One rule applies both to send-backs
@@ -42,13 +51,6 @@ import java.util.function.ToIntBiFunction;
  * a failure uses no retry, and a consumer that gives a message up must keep it. Thread-safe.
  */
 public final class Retrying {
-
-    /**
-     * The delay level of the first retry; each further retry uses the next level. Source: Apache RocketMQ's {@code
-     * SendMessageProcessor}.
-     */
-    private static final int FIRST_LEVEL = 3;
-
     private final MessageStore store;
     private final MessageLookup lookup;
     private final Topics topics;
@@ -58,6 +60,19 @@ public final class Retrying {
     private final SendObserver observer;
     private final HostShares newTopics;
     private final ExtensionPoint<RetryCounter> popRetries = new ExtensionPoint<>(RetryCounter.class);
+    private final ExtensionPoint<RetryTimer> timer = new ExtensionPoint<>(RetryTimer.class);
+
+    /**
+     * A send-back, and what its header and its group add.
+     *
+     * @param host the consumer's host
+     * @param creating creates the target topic if it does not exist
+     */
+    private record Failed(SendBack request, ExtFields header, RetryPolicy policy, String host, Executor creating) {
+        boolean hasExactLimit() {
+            return header.get(RetryFields.EXACT_LIMIT) != null;
+        }
+    }
 
     /**
      * Creates the service.
@@ -87,6 +102,11 @@ public final class Retrying {
         return popRetries;
     }
 
+    /** The point at which timers take the retries of groups with a backoff. Not part of the public API. */
+    public ExtensionPoint<RetryTimer> retryTimer() {
+        return timer;
+    }
+
     /**
      * Sets the source of a group's pop retries of a message, which its record does not count.
      *
@@ -109,7 +129,7 @@ public final class Retrying {
 
     /** Where a message that was sent to a retry topic is stored. */
     private String destination(SendMessage request, String group) {
-        return shouldRetry(request, groups.of(group)) ? request.topic() : Names.DEAD_LETTERS + group;
+        return shouldRetry(request, group) ? request.topic() : Names.DEAD_LETTERS + group;
     }
 
     private static String groupOf(SendMessage request) {
@@ -117,9 +137,15 @@ public final class Retrying {
     }
 
     /** Whether a consumer's message is to be tried again. */
-    private static boolean shouldRetry(SendMessage request, RetryGroups.Retry retry) {
+    private boolean shouldRetry(SendMessage request, String group) {
+        RetryGroups.Retry retry = groups.of(group);
         Integer requested = request.maxReconsumeTimes();
         int max = requested == null ? retry.maxTimes() : requested;
+        // Apache RocketMQ's clients send a delayed copy if a send-back has failed. One without a delay has an exact
+        // limit.
+        if (requested != null && isFromConsumer(request) && settings.waiting().isDelayed(request.properties())) {
+            max = groups.policyOf(group).limitFor(requested);
+        }
         // An orderly consumer sends a message only when it gives up. An operator's copy is meant to be delivered.
         boolean givenUp = retry.ordered() && isFromConsumer(request);
         return request.reconsumeTimes() <= max && retry.queues() > 0 && !givenUp;
@@ -151,10 +177,17 @@ public final class Retrying {
      * @param creating creates the target topic if it does not exist
      */
     public CompletionStage<Reply> sendBack(SendBack request, String host, Executor creating) {
-        return sendBack(request, groups.isPaused(request.group()), host, creating);
+        return sendBack(request, ExtFields.EMPTY, host, creating);
     }
 
-    private CompletionStage<Reply> sendBack(SendBack request, boolean isPaused, String host, Executor creating) {
+    /** The same for a request whose header may have {@link RetryFields}. */
+    CompletionStage<Reply> sendBack(SendBack request, ExtFields header, String host, Executor creating) {
+        String group = request.group();
+        return sendBack(new Failed(request, header, groups.policyOf(group), host, creating), groups.isPaused(group));
+    }
+
+    private CompletionStage<Reply> sendBack(Failed failed, boolean isPaused) {
+        SendBack request = failed.request;
         RetryGroups.Retry retry = groups.of(request.group());
         // The message may have expired since its delivery, and must still get its retries.
         MessageRecord record =
@@ -170,7 +203,9 @@ public final class Retrying {
                             + " commit log offset of a consumed message");
         }
         Integer requested = request.maxReconsumeTimes();
-        int max = requested == null ? retry.maxTimes() : requested;
+        int max = requested == null
+                ? retry.maxTimes()
+                : failed.hasExactLimit() ? requested : failed.policy.limitFor(requested);
         // The broker's own lease of a dead letter is not a retry.
         int retries = record.reconsumeTimes()
                 + Math.min(
@@ -178,12 +213,12 @@ public final class Retrying {
                         Math.max(0, retry.maxTimes()));
         boolean dead = request.delayLevel() < 0 || retry.queues() <= 0 || retries >= max;
         if (!isPaused) {
-            return sendBack(request, record, retries, dead, host, creating);
+            return sendBack(failed, record, retries, dead);
         }
         if (request.delayLevel() < 0 || retry.queues() <= 0 || (dead && retry.ordered())) {
             throw refusalInPause(request.group());
         }
-        return sendBack(request, record, retries - 1, false, host, creating);
+        return sendBack(failed, record, retries - 1, false);
     }
 
     /** A message of a deleted topic needs no retry. After an error, the consumer would send a copy to its retry topic. */
@@ -200,21 +235,23 @@ public final class Retrying {
 
     /** Copies a message to its group's dead letter topic, by the same path as a send-back. May wait for the disk. */
     public CompletionStage<Reply> deadLetter(String group, long physicalOffset, String host, Executor creating) {
-        return sendBack(new SendBack(physicalOffset, group, -1, null, null, false, null), false, host, creating);
+        SendBack request = new SendBack(physicalOffset, group, -1, null, null, false, null);
+        return sendBack(new Failed(request, ExtFields.EMPTY, RetryPolicy.DEFAULT, host, creating), false);
     }
 
-    private CompletionStage<Reply> sendBack(
-            SendBack request, MessageRecord record, int retries, boolean dead, String host, Executor creating) {
-        String name = (dead ? Names.DEAD_LETTERS : Names.RETRY) + request.group();
+    private CompletionStage<Reply> sendBack(Failed failed, MessageRecord record, int retries, boolean dead) {
+        String group = failed.request.group();
+        String name = (dead ? Names.DEAD_LETTERS : Names.RETRY) + group;
         TopicConfig topic = topics.find(name);
         Function<TopicConfig, CompletionStage<Reply>> storeIn = target -> {
             writability.checkTopic(target);
-            int level = dead ? 0 : request.delayLevel() > 0 ? request.delayLevel() : FIRST_LEVEL + retries;
-            Message copy =
-                    RetryProperties.trimmed(settings.waiting().enter(retryCopy(record, target, level, retries)), dead);
-            return dead || RetryProperties.fits(copy)
-                    ? store(request, record, copy, dead)
-                    : sendBack(request, record, retries, true, host, creating);
+            try {
+                return dead
+                        ? storeLetter(failed, record, target, retries)
+                        : storeRetry(failed, record, target, retries);
+            } catch (StoreRefused refused) {
+                throw StoreResponses.of(refused);
+            }
         };
         if (topic != null) {
             return storeIn.apply(topic);
@@ -222,9 +259,47 @@ public final class Retrying {
         if (!dead) {
             StoreResponses.checkWritable(store);
         }
-        int queues = dead ? 1 : groups.of(request.group()).queues();
-        return CompletableFuture.supplyAsync(() -> findOrCreate(name, queues, host), creating)
+        int queues = dead ? 1 : groups.of(group).queues();
+        return CompletableFuture.supplyAsync(() -> findOrCreate(name, queues, failed.host), failed.creating)
                 .thenCompose(storeIn);
+    }
+
+    private CompletionStage<Reply> storeLetter(Failed failed, MessageRecord record, TopicConfig target, int retries) {
+        Map<String, String> properties = retryProperties(record);
+        properties.put(MessageProperties.DELAY, "0");
+        String cause = failed.header.get(RetryFields.CAUSE);
+        if (cause != null) {
+            properties.put(FailureCause.PROPERTY, FailureCause.of(cause));
+        }
+        Message letter = RetryProperties.trimmed(retryCopy(record, target, properties, retries), true);
+        return respond(failed, record, store.appendCopy(letter, true), null);
+    }
+
+    /** The group's backoff applies unless the consumer has chosen a delay level. Without a timer, the next longer level serves. */
+    private CompletionStage<Reply> storeRetry(Failed failed, MessageRecord record, TopicConfig target, int retries) {
+        // A full disk refuses a retry, which would wait for space, so that the client repeats it instead.
+        StoreResponses.checkWritable(store);
+        Map<String, String> properties = retryProperties(record);
+        DelayLevels levels = store.settings().delays();
+        int level = failed.request.delayLevel() > 0 ? failed.request.delayLevel() : RetryDelays.FIRST_LEVEL + retries;
+        RetryBackoff backoff = failed.request.delayLevel() > 0 ? null : failed.policy.backoff();
+        if (backoff != null) {
+            Duration delay = backoff.after(retries);
+            Message timed = retryCopy(record, target, RetryDelays.timed(properties, delay), retries);
+            CompletableFuture<Appended> stored = RetryProperties.hasRoomForTimer(timed)
+                    ? timer.orElse(RetryTimer.NONE).trySchedule(timed, delay)
+                    : null;
+            if (stored != null) {
+                return respond(failed, record, stored, delay);
+            }
+            level = RetryDelays.levelOf(levels, delay);
+        }
+        properties.put(MessageProperties.DELAY, Integer.toString(level));
+        Message copy = RetryProperties.trimmed(
+                settings.waiting().enter(retryCopy(record, target, properties, retries)), false);
+        return RetryProperties.fits(copy)
+                ? respond(failed, record, store.append(copy, true), RetryDelays.ofLevel(levels, level))
+                : sendBack(failed, record, retries, true);
     }
 
     /**
@@ -239,32 +314,34 @@ public final class Retrying {
         return newTopics.create(host, () -> topics.createForRetry(name, queues));
     }
 
-    private CompletionStage<Reply> store(SendBack request, MessageRecord record, Message copy, boolean dead) {
-        try {
-            // The consumer moves past the message once it gets the response, so the copy must be as durable as a new
-            // message. A full disk refuses a retry, which would wait for space, so that the client repeats it instead.
-            var append = dead ? store.appendCopy(copy, true) : store.append(copy, true);
-            return append.handle((appended, failure) -> {
-                Appended stored = StoreResponses.outcome(appended, failure);
-                if (!stored.replicated()) {
-                    throw new RequestFailed(
-                            StoreResponses.codeOf(stored),
-                            "the slaves did not acknowledge the message; send it back again, which may deliver it twice");
-                }
-                if (!stored.durable()) {
-                    throw new RequestFailed(
-                            ResponseCode.FLUSH_DISK_TIMEOUT,
-                            "the message was not flushed in time; send it back again, which may deliver it twice");
-                }
-                observer.sentBack(request.group(), originalTopic(record.topic(), record.properties()), dead);
-                return Reply.OK;
-            });
-        } catch (StoreRefused refused) {
-            throw StoreResponses.of(refused);
-        }
+    /**
+     * The consumer moves past the message once it gets the response, so the copy must be as durable as a new message.
+     *
+     * @param delay null for a dead letter
+     */
+    private CompletionStage<Reply> respond(
+            Failed failed, MessageRecord record, CompletableFuture<Appended> append, @Nullable Duration delay) {
+        return append.handle((appended, failure) -> {
+            Appended stored = StoreResponses.outcome(appended, failure);
+            if (!stored.replicated()) {
+                throw new RequestFailed(
+                        StoreResponses.codeOf(stored),
+                        "the slaves did not acknowledge the message; send it back again, which may deliver it twice");
+            }
+            if (!stored.durable()) {
+                throw new RequestFailed(
+                        ResponseCode.FLUSH_DISK_TIMEOUT,
+                        "the message was not flushed in time; send it back again, which may deliver it twice");
+            }
+            observer.sentBack(
+                    failed.request.group(), originalTopic(record.topic(), record.properties()), delay == null);
+            return delay == null || !failed.hasExactLimit()
+                    ? Reply.OK
+                    : Reply.ok(ExtFields.of(RetryFields.DELAY, Long.toString(delay.toMillis())));
+        });
     }
 
-    private Message retryCopy(MessageRecord record, TopicConfig topic, int level, int retries) {
+    private Map<String, String> retryProperties(MessageRecord record) {
         // Apache RocketMQ accepts NUL characters, which the store rejects.
         Map<String, String> properties =
                 MessageProperties.parse(record.properties().replace("\0", ""));
@@ -276,7 +353,11 @@ public final class Retrying {
         properties.putIfAbsent(MessageProperties.RETRY_TOPIC, record.topic());
         properties.putIfAbsent(MessageProperties.ORIGIN_ID, MessageId.text(settings.host(), record.physicalOffset()));
         properties.put(MessageProperties.WAIT, "false");
-        properties.put(MessageProperties.DELAY, Integer.toString(level));
+        return properties;
+    }
+
+    private static Message retryCopy(
+            MessageRecord record, TopicConfig topic, Map<String, String> properties, int retries) {
         return new Message(
                 topic.name(),
                 ThreadLocalRandom.current().nextInt(Math.max(1, topic.writeQueues())),

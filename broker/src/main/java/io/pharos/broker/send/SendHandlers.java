@@ -80,6 +80,9 @@ public final class SendHandlers {
                                 lookups,
                                 retrying::mustWaitFor,
                                 (request, exchange) -> retrying.sendBack(
-                                        request, exchange.connection().host(), creating)));
+                                        request,
+                                        exchange.command().ext(),
+                                        exchange.connection().host(),
+                                        creating)));
     }
 }

@@ -10,6 +10,7 @@ import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.route.Names;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,9 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConsumerBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerBuilder.class);
-    private static final int DEFAULT_RETRIES = 16;
     private static final int MAX_BATCH_SIZE = 10_000;
-    private static final Backoff POP_BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofHours(2));
 
     /** The longest invisible time that brokers accept. */
     private static final Duration MAX_POP_DELAY = Duration.ofDays(30);
@@ -62,6 +61,7 @@ public final class ConsumerBuilder {
     private @Nullable StartPosition start;
     private @Nullable Path offsetDirectory;
     private @Nullable Integer maxRetries;
+    private @Nullable Integer defaultMaxRetries;
     private Predicate<Throwable> isOutage = failure -> false;
     private @Nullable Integer maxUnacknowledged;
     private boolean broadcast;
@@ -78,7 +78,7 @@ public final class ConsumerBuilder {
     private final List<Class<? extends Throwable>> fatal = new ArrayList<>();
     private @Nullable Duration popInvisibleTime;
     private boolean startsPaused;
-    private Duration localRetryDelay = Duration.ofSeconds(1);
+    private @Nullable Duration localRetryDelay;
     private Duration closeTimeout = Duration.ofSeconds(30);
 
     /** Internal; applications call {@code PharosClient.consumer(group)}. */
@@ -183,9 +183,18 @@ public final class ConsumerBuilder {
         return this;
     }
 
-    /** Retries before a message becomes a dead letter. Default 16; unlimited for an ordered listener. */
+    /**
+     * Retries before a message becomes a dead letter. By default, the group's limit applies. While that is 16, an ordered listener
+     * without pop has none.
+     */
     public ConsumerBuilder maxRetries(int value) {
         maxRetries = Arguments.inRange("maxRetries", value, 0, Integer.MAX_VALUE);
+        return this;
+    }
+
+    /** The limit while neither {@link #maxRetries} nor the group sets one. Default 16; unlimited for an ordered listener. */
+    public ConsumerBuilder defaultMaxRetries(int value) {
+        defaultMaxRetries = Arguments.inRange("defaultMaxRetries", value, 0, Integer.MAX_VALUE);
         return this;
     }
 
@@ -199,13 +208,13 @@ public final class ConsumerBuilder {
         return this;
     }
 
-    /** A fixed delay level for retries through the broker. By default the delay grows from 10 s to 2 h. */
+    /** A fixed delay level for retries through the broker. Default: the group's backoff, or else from 10 s to 2 h. */
     public ConsumerBuilder retryDelayLevel(int value) {
         retryDelayLevel = Arguments.inRange("retryDelayLevel", value, 1, Integer.MAX_VALUE);
         return this;
     }
 
-    /** The delay of retries within the consumer, which ordered and broadcast listeners use. Default 1 s. */
+    /** The delay of retries within the consumer, which ordered and broadcast listeners use. Default: the group's backoff, or else 1 s. */
     public ConsumerBuilder localRetryDelay(Duration value) {
         localRetryDelay = Arguments.duration("localRetryDelay", value);
         return this;
@@ -247,7 +256,7 @@ public final class ConsumerBuilder {
 
     /**
      * The listener gets its messages by pop, so that any number of consumers can share a queue. A call has at most 32
-     * messages. The retry delay doubles from 10 s to 2 h by default, and the group's {@code retryMaxTimes} applies too.
+     * messages. Without a backoff, the retry delay doubles from 10 s to 2 h. The group's retry limit always applies.
      * A listener with short calls prefetches about 100 ms of work, and gives it back when it is paused, closed or blocked.
      *
      * @param invisibleTime after which the messages of a consumer that has crashed are delivered again; a running consumer
@@ -403,7 +412,9 @@ public final class ConsumerBuilder {
 
     private PopConsumer pop(ConsumerSettings.Mode mode, @Nullable String liteClientId) {
         requireNoListenerSettings();
-        Arguments.require(maxRetries == null, "pop retries are a setting of the group; set its retryMaxTimes");
+        Arguments.require(
+                maxRetries == null && defaultMaxRetries == null,
+                "pop retries are a setting of the group; set its retryMaxTimes");
         PopConsumer consumer = openPop(settings(mode), liteClientId, opened -> {});
         if (liteClientId == null) {
             context.children().addConsumer(consumer, consumer::close);
@@ -435,8 +446,7 @@ public final class ConsumerBuilder {
                 "maxMessages", maxMessages, 1, popInvisibleTime == null ? MAX_BATCH_SIZE : PopMessage.MAX_MESSAGES);
         Arguments.require(!subscriptions.isEmpty(), "the consumer has no topic; call subscribe first");
         Arguments.require(autoCommit, "a listener commits by returning; use startPolling for manual commits");
-        int defaultRetries = mode == ConsumerSettings.Mode.ORDERED ? Integer.MAX_VALUE : DEFAULT_RETRIES;
-        int retries = maxRetries == null ? defaultRetries : maxRetries;
+        RetryRules retries = retryRules(mode);
         Duration timeout = listenerTimeout == null && isManual ? MANUAL_TIMEOUT : listenerTimeout;
         Arguments.require(
                 isManual || maxUnacknowledged == null,
@@ -446,17 +456,7 @@ public final class ConsumerBuilder {
                 listener, isManual, maxMessages, threads, maxUnacknowledged, timeout, errorHandler, List.copyOf(fatal));
         Dispatcher dispatcher = popInvisibleTime != null
                 ? popDispatcher(settings(mode), spec, retries, popInvisibleTime)
-                : new PullDispatcher(
-                        join(mode),
-                        new Retries.Policy(
-                                retries,
-                                retryDelayLevel,
-                                localRetryDelay,
-                                backoff,
-                                recordsCause,
-                                new Outages(isOutage)),
-                        spec,
-                        observer);
+                : new PullDispatcher(join(mode), retries, spec, observer);
         PushConsumer consumer = new PushConsumer(dispatcher, context.children());
         context.children().addConsumer(consumer, consumer::close);
         if (startsPaused) {
@@ -466,8 +466,20 @@ public final class ConsumerBuilder {
         return consumer;
     }
 
+    private RetryRules retryRules(ConsumerSettings.Mode mode) {
+        int ofMode = mode == ConsumerSettings.Mode.ORDERED ? Integer.MAX_VALUE : RetryPolicy.DEFAULT_RETRIES;
+        return new RetryRules(
+                maxRetries,
+                Objects.requireNonNullElse(defaultMaxRetries, ofMode),
+                retryDelayLevel,
+                localRetryDelay,
+                backoff,
+                recordsCause,
+                new Outages(isOutage));
+    }
+
     private Dispatcher popDispatcher(
-            ConsumerSettings settings, ListenerSpec spec, int retries, Duration invisibleTime) {
+            ConsumerSettings settings, ListenerSpec spec, RetryRules retries, Duration invisibleTime) {
         Arguments.require(retryDelayLevel == 0, "pop has no delay levels; use retryDelay");
         Arguments.require(
                 backoff == null || backoff.max().compareTo(MAX_POP_DELAY) <= 0,
@@ -476,12 +488,7 @@ public final class ConsumerBuilder {
                 context,
                 settings,
                 openPop(settings, null, PopConsumer::checkFilters),
-                new PopDelivery.Policy(
-                        retries,
-                        backoff == null ? POP_BACKOFF : backoff,
-                        recordsCause,
-                        invisibleTime,
-                        new Outages(isOutage)),
+                new PopDelivery.Policy(retries, invisibleTime),
                 new ListenerCalls(context, settings, spec, observer));
     }
 

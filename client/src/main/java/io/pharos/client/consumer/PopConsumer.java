@@ -568,7 +568,7 @@ public final class PopConsumer implements AutoCloseable {
                         message.message().liteTopic().orElseThrow());
     }
 
-    private CompletableFuture<Command> call(PoppedMessage message, Request request) {
+    CompletableFuture<Command> call(PoppedMessage message, Request request) {
         checkOpen();
         String address = masterOf(message.wireTopic(), message.receipt().brokerName());
         return rpc.callChecked(address, request, context.requestTimeout()).exceptionally(failure -> {

@@ -4,6 +4,7 @@ import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -39,10 +40,11 @@ final class PopDelivery {
     private final LastAttempts lastAttempts;
     private final PopLeases leases;
     private final PopOutcomes outcomes;
+    private final GroupPolicies policies;
     private final LogLimiter warnings;
 
     /** {@code invisibleTime} is renewed while a message is in process. */
-    record Policy(int maxRetries, Backoff backoff, boolean recordsCause, Duration invisibleTime, Outages outages) {}
+    record Policy(RetryRules rules, Duration invisibleTime) {}
 
     /** When a message is delivered again, and whether that uses a retry. */
     private record Redelivery(Duration delay, boolean counts) {
@@ -64,6 +66,7 @@ final class PopDelivery {
         this.policy = policy;
         this.calls = calls;
         this.workers = workers;
+        policies = new GroupPolicies(client.clock(), settings.group());
         warnings = new LogLimiter(client.clock(), "failed consumer requests", Duration.ofSeconds(10), 10);
         leases = new PopLeases(consumer, policy.invisibleTime(), failure -> requestFailed("renewal", failure));
         outcomes = new PopOutcomes(consumer, client.clock(), policy.invisibleTime(), this::requestFailed);
@@ -268,22 +271,35 @@ final class PopDelivery {
                 for (int i = popped.size() - 1; i >= 0; i--) {
                     unbatched.addFirst(popped.get(i));
                 }
-            } else if (policy.outages().include(failure)
-                    && (first.isLastAttempt() || Outages.keepsCount(first.message(), policy.maxRetries()))) {
-                retry(first, false);
-            } else if ((first.isLastAttempt() || failure.isFinal(first.message(), policy.maxRetries()))
-                    && tryDeadLetter(first, failure)) {
-                acknowledge(popped);
             } else {
-                retry(first, true);
+                failed(first, failure);
             }
         }
 
-        private void retry(PoppedMessage failed, boolean counts) {
+        private void failed(PoppedMessage popped, Failure failure) {
+            RetryRules rules = policy.rules();
+            RetryPolicy group = rules.needsPolicy(false)
+                    ? policies.on(popped.receipt().brokerName(), request -> consumer.call(popped, request))
+                            .join()
+                    : RetryPolicy.DEFAULT;
+            int limit = rules.limit(group);
+            Duration delay = rules.popDelay(group, popped.message().retries());
+            if (rules.outages().include(failure)
+                    && (popped.isLastAttempt() || Outages.keepsCount(popped.message(), limit))) {
+                retry(popped, delay, false);
+            } else if ((popped.isLastAttempt() || failure.isFinal(popped.message(), limit))
+                    && tryDeadLetter(popped, failure)) {
+                acknowledge(List.of(popped));
+            } else {
+                retry(popped, delay, true);
+            }
+        }
+
+        private void retry(PoppedMessage failed, Duration backoff, boolean counts) {
             if (isRun) {
                 giveBackRest();
             }
-            Duration delay = policy.backoff().after(failed.message().retries());
+            Duration delay = backoff;
             if (settings.mode() == ConsumerSettings.Mode.ORDERED) {
                 blocked.put(failed.message().queue(), new Redelivery(delay, counts));
             } else if (!counts) {
@@ -326,7 +342,7 @@ final class PopDelivery {
     private boolean tryDeadLetter(PoppedMessage popped, Failure failure) {
         leases.release(popped);
         try {
-            consumer.storeDeadLetter(popped, policy.recordsCause() ? failure.cause() : null);
+            consumer.storeDeadLetter(popped, policy.rules().recordsCause() ? failure.cause() : null);
             LOG.warn("message moved to the dead-letter queue group=[{}] message=[{}]", settings.group(), popped);
             return true;
         } catch (PharosException refused) {

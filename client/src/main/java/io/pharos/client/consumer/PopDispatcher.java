@@ -9,6 +9,7 @@ import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +64,8 @@ final class PopDispatcher implements Dispatcher {
         groupName = client.namespace().unwrap(settings.group());
         invisibleTime = policy.invisibleTime();
         workers = new PopWorkers(client, settings, calls.spec, calls.limit, invisibleTime);
-        lastAttempts = new LastAttempts(policy.maxRetries());
+        lastAttempts =
+                new LastAttempts(Objects.requireNonNullElse(policy.rules().maxRetries(), Integer.MAX_VALUE));
         delivery = new PopDelivery(client, settings, consumer, policy, calls, workers, lastAttempts);
         failures = new LogLimiter(client.clock(), "failed pops", Duration.ofSeconds(30), 5);
     }

@@ -70,10 +70,10 @@ final class PullDispatcher implements Dispatcher {
         }
     }
 
-    PullDispatcher(GroupMember member, Retries.Policy policy, ListenerSpec spec, Observer observer) {
+    PullDispatcher(GroupMember member, RetryRules rules, ListenerSpec spec, Observer observer) {
         this.member = member;
         context = member.context;
-        retries = new Retries(context, member.assignment, policy);
+        retries = new Retries(context, member.assignment, rules);
         calls = new ListenerCalls(context.client, context.settings, spec, observer);
     }
 

@@ -2,13 +2,19 @@ package io.pharos.client.consumer;
 
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.PharosException;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.refusal.KnownRemarks;
+import io.pharos.protocol.internal.retry.RetryDelays;
+import io.pharos.protocol.internal.retry.RetryFields;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,28 +29,18 @@ final class Retries {
     private static final Duration SEND_BACK_BACKOFF = Duration.ofSeconds(5);
     private static final Duration MIN_TIMER = Duration.ofSeconds(1);
 
-    /**
-     * The retry settings of a consumer.
-     *
-     * @param delayLevel 0 lets the broker increase the delay with each retry
-     * @param backoff replaces the two other delays, if it is set
-     */
-    record Policy(
-            int maxRetries,
-            int delayLevel,
-            Duration localDelay,
-            @Nullable Backoff backoff,
-            boolean recordsCause,
-            Outages outages) {}
-
     private final ConsumerContext context;
     private final Assignment assignment;
-    private final Policy policy;
+    private final RetryRules rules;
+    private final GroupPolicies policies;
+    private final boolean retriesLocally;
 
-    Retries(ConsumerContext context, Assignment assignment, Policy policy) {
+    Retries(ConsumerContext context, Assignment assignment, RetryRules rules) {
         this.context = context;
         this.assignment = assignment;
-        this.policy = policy;
+        this.rules = rules;
+        policies = new GroupPolicies(context.client.clock(), context.settings.group());
+        retriesLocally = context.settings.broadcast() || context.settings.mode() == ConsumerSettings.Mode.ORDERED;
     }
 
     /** Applies the outcome of one call; null acknowledges its messages. */
@@ -92,45 +88,48 @@ final class Retries {
     }
 
     private void failed(Delivery delivery, Failure failure) {
+        MessageQueue queue = delivery.queue().id;
+        CompletableFuture<RetryPolicy> policy = rules.needsPolicy(retriesLocally)
+                ? policies.on(queue.brokerName(), request -> context.call(queue, request))
+                : CompletableFuture.completedFuture(RetryPolicy.DEFAULT);
+        if (policy.isDone()) {
+            failed(delivery, failure, policy.join());
+        } else {
+            context.guard.when(policy, known -> failed(delivery, failure, known), impossible -> {});
+        }
+    }
+
+    private void failed(Delivery delivery, Failure failure, RetryPolicy policy) {
         ConsumerSettings settings = context.settings;
-        Backoff backoff = policy.backoff();
-        Duration delay = backoff == null
-                ? policy.localDelay()
-                : backoff.after(delivery.message().retries());
-        boolean retriesLocally = settings.broadcast() || settings.mode() == ConsumerSettings.Mode.ORDERED;
         PulledMessage message = delivery.message();
-        boolean isOutage = policy.outages().include(failure);
+        int limit = rules.limit(policy);
+        boolean isOutage = rules.outages().include(failure);
         if (retriesLocally && isOutage) {
             message.outageRetries++;
         }
-        boolean exhausted = failure.isFinal(message, (long) policy.maxRetries() + message.outageRetries);
+        boolean exhausted = failure.isFinal(message, (long) limit + message.outageRetries);
         if (!delivery.isCurrent() || delivery.queue().revoked || (retriesLocally && !exhausted)) {
-            retryLocally(delivery, delay);
+            retryLocally(delivery, rules.localDelay(policy, message.retries()));
         } else if (settings.broadcast()) {
             LOG.error(
                     "broadcast message skipped after its last retry group=[{}] message=[{}]",
                     settings.group(),
                     delivery.message());
             acknowledge(delivery);
-        } else if (!retriesLocally && isOutage && Outages.keepsCount(message, policy.maxRetries())) {
+        } else if (!retriesLocally && isOutage && Outages.keepsCount(message, limit)) {
             Duration wait = Outages.stretch(
-                    backoff == null ? levelDelay(message) : delay,
+                    rules.brokerDelay(policy, message.retries()),
                     message,
                     context.client.clock().wallMillis());
             sendTimedRetry(delivery, message.retries(), wait, wait);
-        } else if (exhausted && policy.recordsCause()) {
+        } else if (exhausted && rules.recordsCause()) {
             sendDeadLetter(delivery, failure.cause());
-        } else if (!exhausted && backoff != null) {
-            sendTimedRetry(delivery, delivery.message().retries() + 1, delay, delay);
+        } else if (!exhausted && rules.backoff() != null) {
+            Duration delay = rules.brokerDelay(policy, message.retries());
+            sendTimedRetry(delivery, message.retries() + 1, delay, delay);
         } else {
-            sendBack(delivery, exhausted ? DEAD_LETTER_LEVEL : policy.delayLevel());
+            sendBack(delivery, exhausted ? DEAD_LETTER_LEVEL : rules.delayLevel(), limit);
         }
-    }
-
-    /** The delay of a send-back, if the broker has the default levels. */
-    private Duration levelDelay(PulledMessage message) {
-        int level = RetryCopies.level(message, policy.delayLevel());
-        return DelayLevels.DEFAULT.delay(Math.max(1, Math.min(level, DelayLevels.DEFAULT.count())));
     }
 
     /** The broker may refuse the copy, for example because of its size. A send-back then stores it without the cause. */
@@ -143,7 +142,7 @@ final class Retries {
                 response -> stored(delivery, true),
                 failure -> {
                     context.failed("dead letter with its cause", failure);
-                    sendBack(delivery, DEAD_LETTER_LEVEL);
+                    sendBack(delivery, DEAD_LETTER_LEVEL, 0);
                 });
     }
 
@@ -166,7 +165,7 @@ final class Retries {
             }
             context.failed("retry with its delay", failure);
             if (FetchProblems.isLasting(failure)) {
-                sendBack(delivery, levelOf(delay));
+                sendBack(delivery, RetryDelays.levelOf(DelayLevels.DEFAULT, delay), Integer.MAX_VALUE);
                 return;
             }
             ended(delivery);
@@ -184,16 +183,6 @@ final class Retries {
                 && KnownRemarks.isIllegalTimer(refusal.code(), refusal.getMessage());
     }
 
-    /** The first of the default levels that is as long as the delay, or else the last. */
-    private static int levelOf(Duration delay) {
-        int level = 1;
-        while (level < DelayLevels.DEFAULT.count()
-                && DelayLevels.DEFAULT.delay(level).compareTo(delay) < 0) {
-            level++;
-        }
-        return level;
-    }
-
     private void stored(Delivery delivery, boolean dead) {
         if (dead) {
             LOG.warn(
@@ -204,21 +193,23 @@ final class Retries {
         acknowledge(delivery);
     }
 
-    private Request sendBackRequest(PulledMessage message, int level) {
+    private Request sendBackRequest(PulledMessage message, int level, int limit) {
         String group = context.settings.group();
         String topic = context.client.namespace().wrap(message.topic());
         if (!message.hasOwnPhysicalOffset()) {
             return level == DEAD_LETTER_LEVEL
                     ? RetryCopies.deadLetter(group, topic, message, null)
-                    : RetryCopies.retry(group, topic, message, level, policy.maxRetries());
+                    : RetryCopies.retry(group, topic, message, level, limit);
         }
-        return new SendBack(
-                message.physicalOffset(), group, level, message.messageId(), topic, false, policy.maxRetries());
+        return Networks.withField(
+                new SendBack(message.physicalOffset(), group, level, message.messageId(), topic, false, limit),
+                RetryFields.EXACT_LIMIT,
+                "true");
     }
 
-    private void sendBack(Delivery delivery, int level) {
+    private void sendBack(Delivery delivery, int level, int limit) {
         boolean dead = level == DEAD_LETTER_LEVEL;
-        Request request = sendBackRequest(delivery.message(), level);
+        Request request = sendBackRequest(delivery.message(), level, limit);
         context.guard.when(context.call(delivery.queue().id, request), response -> stored(delivery, dead), failure -> {
             context.failed("send-back", failure);
             retryLocally(delivery, SEND_BACK_BACKOFF);

@@ -4,6 +4,8 @@ import io.pharos.client.internal.ClientProperties;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.internal.retry.FailureCause;
+import io.pharos.protocol.internal.retry.RetryDelays;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -21,10 +23,6 @@ import org.jspecify.annotations.Nullable;
  * no retries left as a dead letter. Groups and topics are wire names.
  */
 final class RetryCopies {
-    /** Source: Apache RocketMQ's {@code SendMessageProcessor}. Each further retry uses the next level. */
-    private static final int FIRST_DELAY_LEVEL = 3;
-
-    private static final int MAX_CAUSE_CHARS = 1000;
     private static final int MAX_NESTED_CAUSES = 8;
 
     /** They describe an earlier send or delivery, and would make the broker hold or redirect the copy. */
@@ -66,12 +64,8 @@ final class RetryCopies {
     }
 
     /** A delay level of 0 increases the delay with each retry. */
-    static int level(PulledMessage message, int delayLevel) {
-        return delayLevel > 0 ? delayLevel : FIRST_DELAY_LEVEL + message.retries();
-    }
-
     static SendMessage retry(String group, String topic, PulledMessage message, int delayLevel, int maxRetries) {
-        int level = level(message, delayLevel);
+        int level = delayLevel > 0 ? delayLevel : RetryDelays.FIRST_LEVEL + message.retries();
         return copy(
                 group,
                 topic,
@@ -134,7 +128,7 @@ final class RetryCopies {
     }
 
     /** One line, without the control characters that separate properties. */
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         StringBuilder text = new StringBuilder(failure.toString());
         Throwable cause = failure.getCause();
         for (int depth = 0; cause != null && depth < MAX_NESTED_CAUSES; depth++, cause = cause.getCause()) {
@@ -142,7 +136,6 @@ final class RetryCopies {
                 text.append("; caused by ").append(cause);
             }
         }
-        text.setLength(Math.min(text.length(), MAX_CAUSE_CHARS));
-        return text.toString().replaceAll("\\p{Cntrl}+", " ");
+        return FailureCause.of(text.toString());
     }
 }

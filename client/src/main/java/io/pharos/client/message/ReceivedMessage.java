@@ -8,6 +8,7 @@ import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -27,7 +28,7 @@ import java.util.OptionalLong;
  */
 public interface ReceivedMessage {
     /** The property in which a dead letter names the exception of its last delivery, if its consumer recorded it. */
-    String FAILURE_CAUSE = "PHAROS_FAILURE_CAUSE";
+    String FAILURE_CAUSE = FailureCause.PROPERTY;
 
     /** The topic that the producer sent to, for a retried message too. */
     String topic();

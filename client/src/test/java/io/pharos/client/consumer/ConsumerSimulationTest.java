@@ -45,7 +45,7 @@ class ConsumerSimulationTest {
     private final Retries retries = new Retries(
             member.context,
             member.assignment,
-            new Retries.Policy(0, 0, Duration.ofSeconds(1), null, false, new Outages(failure -> false)));
+            new RetryRules(0, 0, 0, Duration.ofSeconds(1), null, false, new Outages(failure -> false)));
     private final List<String> members = new ArrayList<>(List.of(member.context.clientId));
     private long storedOffset = 5;
     private long resetTo = -1;
@@ -53,9 +53,14 @@ class ConsumerSimulationTest {
     @BeforeEach
     void start() {
         cluster.brokers = call -> call.respond(
-                failing.contains(call.request().getClass()) ? Reply.failed(1, "broken") : respond(call.request()));
+                failing.contains(typeOf(call.request())) ? Reply.failed(1, "broken") : respond(call.request()));
         cluster.route(Map.of("a", 6));
         member.start();
+    }
+
+    /** A send-back has further header fields. */
+    private static Class<?> typeOf(Request request) {
+        return request.spec().equals(SendBack.SPEC) ? SendBack.class : request.getClass();
     }
 
     /** A broker with an endless queue. */

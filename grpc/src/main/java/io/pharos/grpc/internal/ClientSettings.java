@@ -51,8 +51,7 @@ final class ClientSettings {
                                 sdk.pausesWhenCacheIsFull() ? PushWindow.BATCH_SIZE : PopMessage.MAX_MESSAGES)
                         .setLongPollingTimeout(Resources.duration(LONG_POLL_MILLIS));
                 completeLite(settings, group);
-                settings.setBackoffPolicy(RetryPolicies.of(group, sdk).setMaxAttempts((int)
-                        Math.min(Integer.MAX_VALUE, Math.max(0, group.retryMaxTimes()) + 1L)));
+                settings.setBackoffPolicy(RetryPolicies.of(group, sdk));
             }
             default ->
                 throw new ApiException(

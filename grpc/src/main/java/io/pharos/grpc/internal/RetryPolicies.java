@@ -4,18 +4,14 @@ import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
 import apache.rocketmq.v2.RetryPolicy;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.json.Json;
-import java.nio.charset.StandardCharsets;
+import io.pharos.protocol.internal.backoff.ApacheBackoff;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 
 /** Expresses a group's retry policy in a form that the client's SDK reads correctly. */
 final class RetryPolicies {
-    private static final String KEY = "groupRetryPolicy";
     private static final int MAX_LISTED_DELAYS = 64;
 
     /** Apache RocketMQ's default retry intervals. */
@@ -26,35 +22,18 @@ final class RetryPolicies {
 
     private RetryPolicies() {}
 
-    /** Source of the JSON form: Apache RocketMQ's {@code GroupRetryPolicy}. */
-    static RetryPolicy.Builder of(GroupConfig group, Sdk sdk) {
-        Map<String, String> values = new HashMap<>();
-        List<Long> intervals = new ArrayList<>();
-        Json.Member policyMember = (name, value) -> {
-            if (name.equals("next")) {
-                Json.list(KEY, value, element -> intervals.add(Json.number(KEY, element)));
-            } else {
-                values.put(name, Json.text(value));
-            }
-        };
-        Json.read(KEY, StandardCharsets.UTF_8.encode(group.others().getOrDefault(KEY, "{}")), json -> {
-            Json.object(KEY, json, (name, value) -> {
-                if (name.endsWith("RetryPolicy")) {
-                    Json.object(KEY, value, policyMember);
-                } else {
-                    values.put(name, Json.text(value));
-                }
-            });
-            return values;
-        });
-        if ("EXPONENTIAL".equals(values.get("type"))) {
-            return exponential(
-                    Json.parse(KEY, values.getOrDefault("initial", "5000")),
-                    Json.parse(KEY, values.getOrDefault("max", "7200000")),
-                    Json.parse(KEY, values.getOrDefault("multiplier", "2")),
-                    sdk);
+    /** The attempts and the delays of a group's consumers. */
+    static RetryPolicy of(GroupConfig group, Sdk sdk) {
+        return delays(ApacheBackoff.in(group.others()), sdk)
+                .setMaxAttempts((int) Math.min(Integer.MAX_VALUE, Math.max(0, group.retryMaxTimes()) + 1L))
+                .build();
+    }
+
+    private static RetryPolicy.Builder delays(ApacheBackoff backoff, Sdk sdk) {
+        if (backoff.isExponential()) {
+            return exponential(backoff.millis().get(0), backoff.millis().get(1), backoff.multiplier(), sdk);
         }
-        List<Long> listed = intervals.isEmpty() ? DEFAULT_MILLIS : intervals;
+        List<Long> listed = backoff.millis().isEmpty() ? DEFAULT_MILLIS : backoff.millis();
         return sdk.has(Sdk.Bug.IGNORES_LISTED_DELAYS)
                 ? exponential(listed.get(0), Collections.max(listed), 2, sdk)
                 : listed(listed, sdk);

@@ -31,6 +31,8 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
     private final Statuses statuses;
     private volatile Scheduler.@Nullable Cancellation repeating;
     private volatile @Nullable ClientSession session;
+    private Scheduler.Cancellation policyWatch = () -> {};
+    private boolean isDetached;
 
     TelemetryStream(
             ApiCall<TelemetryCommand> call,
@@ -118,8 +120,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
     }
 
     private CompletableFuture<Void> onSettings(Settings sent) {
-        Settings completed = ClientSettings.complete(
-                sent, Sdk.of(sent.getUserAgent()).orElse(call.caller().sdk()), core);
+        Settings completed = ClientSettings.complete(sent, sdkOf(sent), core);
         ClientSession joined = join();
         new Entrance(core, brokers).sentSettings(call.caller(), sent);
         sessions.reserveSettings(joined, sent);
@@ -128,10 +129,31 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
         return joined.joinBroadcast().thenRun(() -> respond(sent, completed));
     }
 
+    private Sdk sdkOf(Settings sent) {
+        return Sdk.of(sent.getUserAgent()).orElse(call.caller().sdk());
+    }
+
+    private synchronized void watchPolicy(Settings completed, Sdk sdk) {
+        policyWatch.cancel();
+        if (!isDetached) {
+            policyWatch = RetryPolicyWatch.start(core, completed, sdk, this::sendChanged);
+        }
+    }
+
+    /** A repetition of the earlier settings would undo the change. */
+    private boolean sendChanged(Settings settings) {
+        Scheduler.Cancellation earlier = repeating;
+        if (earlier != null) {
+            earlier.cancel();
+        }
+        return send(command(settings));
+    }
+
     private void respond(Settings sent, Settings completed) {
         if (!send(command(completed))) {
             throw new ApiException(Code.TOO_MANY_REQUESTS, "the client does not read its telemetry stream");
         }
+        watchPolicy(completed, sdkOf(sent));
         Scheduler.Cancellation earlier = repeating;
         if (earlier != null) {
             earlier.cancel();
@@ -199,6 +221,10 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
     }
 
     private void detach() {
+        synchronized (this) {
+            isDetached = true;
+            policyWatch.cancel();
+        }
         ClientSession known = session;
         if (known != null) {
             known.detach(this);

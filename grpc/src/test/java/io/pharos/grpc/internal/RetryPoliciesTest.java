@@ -20,8 +20,7 @@ class RetryPoliciesTest {
 
     private static RetryPolicy policy(String json, Language language, String version) {
         String group = "{\"groupName\":\"g\",\"groupRetryPolicy\":" + json + "}";
-        return RetryPolicies.of(GroupConfig.decode(StandardCharsets.UTF_8.encode(group)), new Sdk(language, version))
-                .build();
+        return RetryPolicies.of(GroupConfig.decode(StandardCharsets.UTF_8.encode(group)), new Sdk(language, version));
     }
 
     /** Python reads only the seconds of a list. */

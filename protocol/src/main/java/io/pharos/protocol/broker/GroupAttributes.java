@@ -3,6 +3,7 @@ package io.pharos.protocol.broker;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
@@ -53,6 +54,13 @@ final class GroupAttributes {
         allowNumber(allowed, request, LaneSettings.PERCENT, 0, 100);
         allowNumber(allowed, request, LaneSettings.IDLE_SECONDS, 1, LaneSettings.MAX_IDLE_SECONDS);
         String subject = "group [" + request.name() + "]";
+        String backoff = requested(request, RetryBackoff.ATTRIBUTE, "1s");
+        try {
+            allowed.put(
+                    RetryBackoff.ATTRIBUTE, Set.of(RetryBackoff.parse(backoff).text()));
+        } catch (IllegalArgumentException invalid) {
+            throw new RequestFailed(ResponseCode.INVALID_PARAMETER, subject + ": " + invalid.getMessage());
+        }
         Map<String, String> after = AttributeChanges.apply(subject, before, request.attributes(), allowed);
         GroupAttributeSyntax.problemOf(request.name(), before, after).ifPresent(reason -> {
             throw new RequestFailed(ResponseCode.INVALID_PARAMETER, subject + ": " + reason);

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.backoff.ApacheBackoff;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,9 +50,7 @@ public record GroupConfig(
         Map<String, String> attributes,
         SortedMap<String, String> others) {
     private static final String WHAT = "subscription group";
-    private static final String RETRY_POLICY = "groupRetryPolicy";
-    private static final String PLAIN_POLICY = "{\"type\":\"CUSTOMIZED\"}";
-    private static final int DEFAULT_TIMES = 16;
+    private static final String PLAIN_POLICY = ApacheBackoff.DEFAULT.json();
     private static final int DEFAULT_MINUTES = 15;
 
     public GroupConfig {
@@ -74,6 +74,8 @@ public record GroupConfig(
     public GroupConfig following(GroupConfig before) {
         SortedMap<String, String> kept = new TreeMap<>(before.others);
         kept.putAll(others);
+        Map<String, String> changed = new TreeMap<>(GroupAttributes.apply(this, before.attributes));
+        GroupRetries.reconcile(before, retryMaxTimes, changed, kept);
         return new GroupConfig(
                 name,
                 consumeEnable,
@@ -87,7 +89,7 @@ public record GroupConfig(
                 notifyConsumerIdsChangedEnable,
                 groupSysFlag,
                 consumeTimeoutMinute,
-                GroupAttributes.apply(this, before.attributes),
+                changed,
                 kept);
     }
 
@@ -192,14 +194,14 @@ public record GroupConfig(
         private boolean broadcast = true;
         private boolean orderly;
         private int retryQueues = 1;
-        private int retryTimes = DEFAULT_TIMES;
+        private int retryTimes = RetryPolicy.DEFAULT_RETRIES;
         private long broker;
         private long slowBroker = 1;
         private boolean notify = true;
         private int sysFlag;
         private int minutes = DEFAULT_MINUTES;
         private final Map<String, String> attributes = new TreeMap<>();
-        private final SortedMap<String, String> others = new TreeMap<>(Map.of(RETRY_POLICY, PLAIN_POLICY));
+        private final SortedMap<String, String> others = new TreeMap<>(Map.of(ApacheBackoff.MEMBER, PLAIN_POLICY));
 
         void member(String member, JsonParser json) throws IOException {
             switch (member) {

@@ -107,8 +107,8 @@ public record PharosProperties(
      *
      * @param autoStartup Whether listeners start with the application.
      * @param concurrency Threads of each listener.
-     * @param maxRetries Retries before a message becomes a dead letter. If it is not set, 16, and ordered and
-     *     broadcast listeners do not count those during an outage of the database.
+     * @param maxRetries Retries before a message becomes a dead letter. If it is not set, the group's limit applies,
+     *     and ordered and broadcast listeners do not count those during an outage of the database.
      * @param maxBatchSize Maximum number of messages in a call of a batch listener. Pop delivers at most 32.
      * @param startFrom Where a new group starts. Defaults to earliest, and to latest for broadcast listeners.
      * @param missingTopicsFatal Whether a missing topic fails the startup.
@@ -118,7 +118,8 @@ public record PharosProperties(
      * @param deadLetterOn Exceptions that make a message a dead letter without a retry.
      * @param errorHandler Name of the ListenerErrorHandler bean of listeners that name none.
      * @param timeout Time for a call and its acknowledgment. By default unlimited, and 15 minutes for manual acknowledgment.
-     * @param retryDelayLevel Fixed delay level of retries through the broker. By default, the delay grows from 10 s to 2 h.
+     * @param retryDelayLevel Fixed delay level of retries through the broker. By default, the group's backoff applies, or the
+     *     delay grows from 10 s to 2 h.
      * @param localRetryDelay Delay of the retries of ordered and broadcast listeners that do not pop.
      * @param popRetryDelay Delay of a pop listener's first retry. It doubles with each retry, up to 2 h.
      * @param popInvisibleTime Time after which the popped messages of a failed instance are delivered again.

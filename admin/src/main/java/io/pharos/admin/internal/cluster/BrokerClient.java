@@ -33,6 +33,7 @@ import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.ListGroupLags;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.internal.view.OwnView;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.DelayLevels;
@@ -308,12 +309,12 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
 
     /** Creates a group or replaces its settings. */
     public void putGroup(GroupConfig group) {
-        putGroup(group, group.retryMaxTimes());
+        call(new CreateGroup(asUpdate(group)));
     }
 
-    /** The same with another retry limit. */
+    /** The same with another retry limit, which applies to Apache RocketMQ's clients too. */
     public void putGroup(GroupConfig group, int maxRetries) {
-        call(new CreateGroup(asUpdate(group, maxRetries)));
+        putGroup(RetryPolicy.withLimit(group, maxRetries, true));
     }
 
     /** Like {@link #putTopic}, in one request. Apache RocketMQ 4.9 does not support it. */
@@ -325,27 +326,11 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
 
     /** The same for groups. */
     public void putGroups(List<GroupConfig> groups) {
-        call(new CreateGroups(groups.stream()
-                .map(group -> asUpdate(group, group.retryMaxTimes()))
-                .toList()));
+        call(new CreateGroups(groups.stream().map(BrokerClient::asUpdate).toList()));
     }
 
-    private static GroupConfig asUpdate(GroupConfig group, int maxRetries) {
-        return new GroupConfig(
-                group.name(),
-                group.consumeEnable(),
-                group.consumeFromMinEnable(),
-                group.consumeBroadcastEnable(),
-                group.consumeMessageOrderly(),
-                group.retryQueueNums(),
-                maxRetries,
-                group.brokerId(),
-                group.whichBrokerWhenConsumeSlowly(),
-                group.notifyConsumerIdsChangedEnable(),
-                group.groupSysFlag(),
-                group.consumeTimeoutMinute(),
-                additions(group.attributes()),
-                group.others());
+    private static GroupConfig asUpdate(GroupConfig group) {
+        return group.withAttributes(additions(group.attributes()));
     }
 
     /** The attributes of a request that replaces all attributes of a topic or group. */

@@ -5,9 +5,11 @@ import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,33 @@ public record GroupChange(
         this(maxRetries, ordered, attributes, Set.of());
     }
 
+    /** Adds a backoff as people write it. Null changes nothing, and {@code default} removes the group's. */
+    public GroupChange withBackoff(@Nullable String text) {
+        if (text == null) {
+            return this;
+        }
+        if (attributes.containsKey(RetryBackoff.ATTRIBUTE) || removed.contains(RetryBackoff.ATTRIBUTE)) {
+            throw AdminException.invalid(
+                    "the backoff is given twice; leave out the attribute " + RetryBackoff.ATTRIBUTE);
+        }
+        Map<String, String> set = new TreeMap<>(attributes);
+        Set<String> unset = new TreeSet<>(removed);
+        if (text.equals(RetryBackoff.DEFAULT)) {
+            unset.add(RetryBackoff.ATTRIBUTE);
+        } else {
+            set.put(RetryBackoff.ATTRIBUTE, checkedBackoff(text));
+        }
+        return new GroupChange(maxRetries, ordered, set, unset, declaration);
+    }
+
+    private static String checkedBackoff(String text) {
+        try {
+            return RetryBackoff.parse(text).text();
+        } catch (IllegalArgumentException invalid) {
+            throw AdminException.invalid(String.valueOf(invalid.getMessage()));
+        }
+    }
+
     /** Whether it names no setting. */
     public boolean isEmpty() {
         return maxRetries == null && ordered == null && attributes.isEmpty() && removed.isEmpty();
@@ -72,13 +102,15 @@ public record GroupChange(
     void store(BrokerClient broker, GroupConfig before) {
         Map<String, String> changes = new HashMap<>(attributes);
         removed.stream().filter(before.attributes()::containsKey).forEach(name -> changes.put("-" + name, ""));
-        GroupConfig request = preview(before).withAttributes(changes);
-        LaneAdmin.whileHandingBack(
-                broker,
-                LaneSettings.leavesBase(before, preview(before)),
-                () -> broker.putGroup(
-                        declaration == null ? request : declaration.addTo(request),
-                        Objects.requireNonNullElse(maxRetries, before.retryMaxTimes())));
+        GroupConfig edited = preview(before).withAttributes(changes);
+        GroupConfig request = declaration == null ? edited : declaration.addTo(edited);
+        LaneAdmin.whileHandingBack(broker, LaneSettings.leavesBase(before, preview(before)), () -> {
+            if (maxRetries == null) {
+                broker.putGroup(request);
+            } else {
+                broker.putGroup(request, maxRetries);
+            }
+        });
     }
 
     /** A group's order and attributes after the change, unchecked. */
@@ -93,7 +125,8 @@ public record GroupChange(
     /** Throws unless some broker has each attribute that is to be removed, which catches a misspelled name. */
     void requireRemovable(Collection<GroupConfig> stored) {
         for (String name : removed) {
-            if (stored.stream().noneMatch(group -> group.attributes().containsKey(name))) {
+            if (!name.equals(RetryBackoff.ATTRIBUTE)
+                    && stored.stream().noneMatch(group -> group.attributes().containsKey(name))) {
                 throw AdminException.rejected(
                         "the group has no attribute '" + Quoted.bounded(name) + "'; see 'pharos group describe'");
             }
@@ -110,15 +143,19 @@ public record GroupChange(
                     "already exists " + (ordered ? "without" : "with") + " order; run 'pharos group update "
                             + existing.name() + (ordered ? " --ordered'" : " --no-ordered'"));
         }
-        if (!existing.attributes().entrySet().containsAll(attributes.entrySet())) {
+        if (!existing.attributes().entrySet().containsAll(attributes.entrySet())
+                || !Collections.disjoint(existing.attributes().keySet(), removed)) {
             throw AdminException.rejected(
                     "already exists with the attributes " + existing.attributes() + "; run 'pharos group update'");
         }
     }
 
-    /** Apache RocketMQ 4.9 keeps neither attributes nor the order, so only the retry limit is compared. */
+    /** Apache RocketMQ 4.9 keeps neither attributes nor the order, so only the retry policy is compared. */
     boolean isStoredIn(@Nullable GroupConfig group) {
-        return group != null && (maxRetries == null || maxRetries == group.retryMaxTimes());
+        String backoff = attributes.get(RetryBackoff.ATTRIBUTE);
+        return group != null
+                && (maxRetries == null || maxRetries == group.retryMaxTimes())
+                && (backoff == null || backoff.equals(group.attributes().get(RetryBackoff.ATTRIBUTE)));
     }
 
     /** A broker that lacks the group creates it, because consumers create theirs only on the brokers that they use. */
@@ -126,7 +163,8 @@ public record GroupChange(
         return Sharing.of(CatalogKind.GROUP)
                 .in(ChangeTag.Mode.ENSURE)
                 .setting(Stream.of(
-                                Stream.ofNullable(maxRetries).map(given -> "retryMaxTimes"),
+                                Stream.ofNullable(maxRetries)
+                                        .flatMap(given -> Stream.of("retryMaxTimes", RetryPolicy.LIMIT_MEMBER)),
                                 Stream.ofNullable(ordered).map(given -> "consumeMessageOrderly"),
                                 Stream.ofNullable(declaration).map(given -> GroupRecord.MEMBER),
                                 Stream.concat(attributes.keySet().stream(), removed.stream())

@@ -7,8 +7,11 @@ import io.pharos.admin.internal.group.GroupRecord;
 import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.backoff.ApacheBackoff;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,11 +32,17 @@ import org.snakeyaml.engine.v2.constructor.StandardConstructor;
  * @param members those that the file sets, under their names in the JSON form of {@link GroupConfig}
  * @param attributes null if they stay as they are
  * @param paused null if it stays as it is
+ * @param backoff null if it stays as it is, or {@code default}
+ * @param limitsApacheClients as in {@link RetryPolicy}; null if it stays as it is, unless the limit changes
  */
 record GroupSettings(
         Map<String, Object> members,
         @Nullable Map<String, String> attributes,
-        @Nullable Boolean paused) {
+        @Nullable Boolean paused,
+        @Nullable String backoff,
+        @Nullable Boolean limitsApacheClients) {
+    private static final String LIMITS_APACHE = "limitsApacheClients";
+
     /** A key of the file. A rare one is exported only if it differs from its default. */
     private record Key(String name, String member, Function<YamlValue, Object> read, boolean isRare) {
         static Key rare(String member, Function<YamlValue, Object> read) {
@@ -58,7 +67,8 @@ record GroupSettings(
                     "subscriptionDataSet",
                     value -> value.items().stream().map(GroupSettings::tree).toList()));
 
-    static final List<String> KEYS = Stream.concat(TABLE.stream().map(Key::name), Stream.of("attributes", "paused"))
+    static final List<String> KEYS = Stream.concat(
+                    TABLE.stream().map(Key::name), Stream.of("backoff", LIMITS_APACHE, "attributes", "paused"))
             .toList();
 
     private static final Map<String, Object> DEFAULTS = Map.copyOf(membersOf(GroupConfig.of("defaults")));
@@ -71,8 +81,30 @@ record GroupSettings(
                 members.put(key.member, value);
             }
         }
+        Map<String, String> attributes = ClusterFileReader.attributes(keys);
+        boolean hasOtherBackoff = members.containsKey(ApacheBackoff.MEMBER)
+                || (attributes != null && attributes.containsKey(RetryBackoff.ATTRIBUTE));
         return new GroupSettings(
-                members, ClusterFileReader.attributes(keys), optional(keys.get("paused"), YamlValue::flag));
+                members,
+                attributes,
+                optional(keys.get("paused"), YamlValue::flag),
+                optional(keys.get("backoff"), value -> backoff(value, hasOtherBackoff)),
+                optional(keys.get(LIMITS_APACHE), YamlValue::flag));
+    }
+
+    private static String backoff(YamlValue value, boolean hasOther) {
+        if (value.text().equals(RetryBackoff.DEFAULT)) {
+            return value.text();
+        }
+        if (hasOther) {
+            throw value.invalid(
+                    "it replaces groupRetryPolicy and the attribute " + RetryBackoff.ATTRIBUTE + "; remove those");
+        }
+        try {
+            return RetryBackoff.parse(value.text()).text();
+        } catch (IllegalArgumentException invalid) {
+            throw value.invalid(String.valueOf(invalid.getMessage()));
+        }
     }
 
     private static int integer(YamlValue value) {
@@ -117,11 +149,17 @@ record GroupSettings(
         return members;
     }
 
-    /** A file that does not mention the pause must not end one, although it lists the other attributes. Nor does it open a closed lane. */
+    /** A file that does not mention the pause must not end one, although it lists the other attributes. The same holds for a closed lane and a backoff. */
     Map<String, String> attributesAfter(GroupConfig before) {
         Map<String, String> wanted = new TreeMap<>(Objects.requireNonNullElse(attributes, before.attributes()));
         if (wanted.containsKey(LaneSettings.OF)) {
             wanted.computeIfAbsent(LaneSettings.CLOSED, before.attributes()::get);
+        }
+        if (backoff == null) {
+            wanted.computeIfAbsent(RetryBackoff.ATTRIBUTE, before.attributes()::get);
+        } else {
+            wanted.compute(
+                    RetryBackoff.ATTRIBUTE, (name, old) -> backoff.equals(RetryBackoff.DEFAULT) ? null : backoff);
         }
         return paused == null && wanted.containsKey(GroupPause.ATTRIBUTE)
                 ? wanted
@@ -132,7 +170,10 @@ record GroupSettings(
     GroupConfig applyTo(GroupConfig before) {
         Map<String, Object> merged = membersOf(before);
         merged.putAll(members);
-        return GroupConfig.decode(ByteBuffer.wrap(ResultJson.encode(merged)));
+        GroupConfig after = GroupConfig.decode(ByteBuffer.wrap(ResultJson.encode(merged)));
+        return limitsApacheClients == null && after.retryMaxTimes() == before.retryMaxTimes()
+                ? after
+                : RetryPolicy.withLimit(after, after.retryMaxTimes(), !Boolean.FALSE.equals(limitsApacheClients));
     }
 
     static Map<String, Object> describe(GroupConfig group) {
@@ -147,13 +188,24 @@ record GroupSettings(
         if (GroupPause.isPaused(group)) {
             settings.put("paused", true);
         }
-        settings.put("attributes", GroupPause.with(group.attributes(), false));
+        RetryPolicy policy = RetryPolicy.of(group);
+        if (policy.hasLimit() && !policy.limitsApacheClients()) {
+            settings.put(LIMITS_APACHE, false);
+        }
+        Map<String, String> attributes = GroupPause.with(group.attributes(), false);
+        String backoff = attributes.remove(RetryBackoff.ATTRIBUTE);
+        if (backoff != null) {
+            settings.remove(ApacheBackoff.MEMBER);
+            settings.put("backoff", backoff);
+        }
+        settings.put("attributes", attributes);
         return settings;
     }
 
     /** The members that a newer broker has, and for which a file has no key. */
     static List<String> unknownMembers(GroupConfig group) {
         return GroupRecord.removeFrom(group).others().keySet().stream()
+                .filter(member -> !member.equals(RetryPolicy.LIMIT_MEMBER))
                 .filter(member -> TABLE.stream().noneMatch(key -> key.member.equals(member)))
                 .toList();
     }

@@ -211,6 +211,14 @@ public final class GroupCommand extends CommandGroup {
         Integer maxRetries;
 
         @Option(
+                names = "--backoff",
+                paramLabel = "DELAYS",
+                description =
+                        "Retry delays for consumers that set none: 1s..10m doubles, 5s,30s,5m is a list, default removes them.")
+        @Nullable
+        String backoff;
+
+        @Option(
                 names = "--ordered",
                 negatable = true,
                 description = "Gives gRPC consumers each queue in order, as a FIFO topic needs.")
@@ -227,7 +235,7 @@ public final class GroupCommand extends CommandGroup {
         ScopeOptions scope = new ScopeOptions();
 
         GroupChange settings() {
-            return new GroupChange(maxRetries, ordered, AttributeText.normalize(attributes));
+            return new GroupChange(maxRetries, ordered, AttributeText.normalize(attributes)).withBackoff(backoff);
         }
     }
 
@@ -241,20 +249,21 @@ public final class GroupCommand extends CommandGroup {
 
     @Command(
             name = "update",
-            description = "Changes a group's retry limit, order or attributes on all brokers of the cluster.")
+            description = "Changes a group's retry policy, order or attributes on all brokers of the cluster.")
     static final class Update extends Change {
         @Option(names = "--remove-attribute", paramLabel = "KEY", description = "Removes an attribute. Repeatable.")
         private Set<String> removed = new TreeSet<>();
 
         @Override
         GroupChange settings() {
-            return new GroupChange(maxRetries, ordered, AttributeText.normalize(attributes), removed);
+            return new GroupChange(maxRetries, ordered, AttributeText.normalize(attributes), removed)
+                    .withBackoff(backoff);
         }
 
         @Override
         protected int run() {
             if (settings().isEmpty()) {
-                throw usage("give --max-retries, --ordered or --attribute");
+                throw usage("give --max-retries, --backoff, --ordered or --attribute");
             }
             return output().outcomes(new GroupAdmin(admin()).update(scope.get(), name, settings()));
         }

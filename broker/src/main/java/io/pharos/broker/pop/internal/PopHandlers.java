@@ -9,6 +9,7 @@ import io.pharos.broker.stats.Statistics;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PeekMessage;
 import io.pharos.protocol.broker.PollingInfo;
 import io.pharos.protocol.broker.PopCodes;
@@ -21,17 +22,21 @@ import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.keys.KeyRuns;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pop.PushPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.pull.CarriedAcks;
+import io.pharos.protocol.internal.retry.RetryDelays;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -120,10 +125,25 @@ public final class PopHandlers {
             result = result.thenCompose(popped -> spareLastAttempts(request, popped));
         }
         unordered.popped(request, !isBulk);
+        int maxCount = maxCountFor(request.group(), kind, exchange);
         int holder = GetPopConsumers.holderOf(consumer.id());
         return result.thenApply(popped -> popped.deliveries().isEmpty()
                 ? nothing(PopCodes.POLLING_TIMEOUT, popped)
-                : delivered(request, isBulk, holder, runs, popped));
+                : delivered(request, isBulk, holder, runs, popped, maxCount));
+    }
+
+    /**
+     * Apache RocketMQ's push consumer acknowledges a popped message without calling its listener once the count exceeds its own
+     * limit. So that a group's higher limit loses no message, it sees no count above its default.
+     */
+    private int maxCountFor(String group, Holder.Kind kind, Exchange exchange) {
+        boolean isApache =
+                kind == Holder.Kind.PUSH && !PushPop.isPush(exchange.command().ext());
+        return isApache
+                        && RetryPolicy.of(service.settingsOf(group)).limitFor(RetryPolicy.DEFAULT_RETRIES)
+                                > RetryPolicy.DEFAULT_RETRIES
+                ? RetryPolicy.DEFAULT_RETRIES
+                : Integer.MAX_VALUE;
     }
 
     /** A remoting consumer of Apache RocketMQ is not known to be a push consumer before its heartbeat, so only the front ends get runs. */
@@ -179,7 +199,7 @@ public final class PopHandlers {
         return guard.watch(exchange, Action.SUB, List.of(Resource.group(group), Resource.topic(topic)));
     }
 
-    private Reply delivered(PopMessage request, boolean isBulk, int holder, KeyRuns runs, Popped popped) {
+    private Reply delivered(PopMessage request, boolean isBulk, int holder, KeyRuns runs, Popped popped, int maxCount) {
         StringBuilder starts = new StringBuilder();
         StringBuilder offsets = new StringBuilder();
         List<Popped.Delivery> all = popped.deliveries();
@@ -214,20 +234,22 @@ public final class PopHandlers {
                 isBulk ? null : starts.toString(),
                 isBulk ? null : offsets.toString());
         if (!isBulk) {
-            return found(popped, answer.toExt());
+            return found(popped, popped.body(maxCount), answer.toExt());
         }
         int maxRetries = service.maxRetries(request.group());
         IntStream lastAttempts =
                 IntStream.range(0, all.size()).filter(i -> all.get(i).retries() >= maxRetries);
         return found(
-                popped, BulkPop.response(answer, lastAttempts, runs == KeyRuns.ALWAYS ? popped.runs() : List.of()));
+                popped,
+                popped.body(),
+                BulkPop.response(answer, lastAttempts, runs == KeyRuns.ALWAYS ? popped.runs() : List.of()));
     }
 
     private Reply peek(PeekMessage request) {
         Popped popped = service.peeks().peek(request);
         return popped.deliveries().isEmpty()
                 ? nothing(ResponseCode.PULL_NOT_FOUND, popped)
-                : found(popped, new PopMessage.Answer(0, 0, 0, popped.remaining(), null, null).toExt());
+                : found(popped, popped.body(), new PopMessage.Answer(0, 0, 0, popped.remaining(), null, null).toExt());
     }
 
     private static Reply nothing(int code, Popped popped) {
@@ -236,9 +258,8 @@ public final class PopHandlers {
                 code, "NO_MESSAGE_IN_QUEUE", new PopMessage.Answer(0, 0, 0, 0, null, null).toExt(), Command.NO_BODY);
     }
 
-    private static Reply found(Popped popped, ExtFields header) {
-        return new Reply(
-                ResponseCode.SUCCESS, "FOUND", header, Command.NO_BODY, new LentBody(popped.body(), popped::release));
+    private static Reply found(Popped popped, List<ByteBuffer> body, ExtFields header) {
+        return new Reply(ResponseCode.SUCCESS, "FOUND", header, Command.NO_BODY, new LentBody(body, popped::release));
     }
 
     private CompletionStage<Reply> ack(AckMessage request, Exchange exchange) {
@@ -286,7 +307,30 @@ public final class PopHandlers {
         return CompletableFuture.allOf(stored);
     }
 
-    private CompletionStage<Reply> change(ChangeInvisibleTime request, Exchange exchange) {
+    /** Apache RocketMQ's push consumer changes the time only after a failure. Unless it has chosen a delay, the group's applies. */
+    private ChangeInvisibleTime withBackoff(ChangeInvisibleTime request, Exchange exchange) {
+        AckMessage delivery = request.delivery();
+        GroupConfig group = service.settingsOf(delivery.group());
+        if (group == null
+                || !group.attributes().containsKey(RetryBackoff.ATTRIBUTE)
+                || request.suspend()
+                || delivery.liteTopic() != null
+                || exchange.connection() instanceof VerifiedConnection
+                || !members.isPushConsumer(delivery.group(), exchange.connection())) {
+            return request;
+        }
+        int retries = service.retries(queueOf(delivery), delivery.offset());
+        RetryBackoff backoff = RetryBackoff.in(group.attributes());
+        // After its default limit, that client derives the delay from the message's age.
+        boolean isDefault = retries >= RetryPolicy.DEFAULT_RETRIES
+                || request.invisibleMillis() == RetryDelays.byDefault(retries).toMillis();
+        return backoff != null && isDefault
+                ? new ChangeInvisibleTime(delivery, backoff.after(retries).toMillis(), false)
+                : request;
+    }
+
+    private CompletionStage<Reply> change(ChangeInvisibleTime sent, Exchange exchange) {
+        ChangeInvisibleTime request = withBackoff(sent, exchange);
         AckMessage delivery = request.delivery();
         PopReceipt receipt = delivery.receipt();
         long expected = RenewLease.conditionOf(exchange.command().ext());

@@ -74,6 +74,11 @@ record Popped(long popTime, List<Delivery> deliveries, long remaining, List<Read
 
     /** The records of the response. Neighbors in the log share a buffer if possible, so that large runs are not copied. */
     List<ByteBuffer> body() {
+        return body(Integer.MAX_VALUE);
+    }
+
+    /** The same for a consumer to which pop's retries must not raise a record's count above a limit. */
+    List<ByteBuffer> body(int maxCount) {
         List<ByteBuffer> parts = new ArrayList<>();
         boolean deliversAllAsStored = isInReadOrder
                 && reads.stream().mapToInt(ReadResult::messages).sum() == deliveries.size()
@@ -87,7 +92,8 @@ record Popped(long popTime, List<Delivery> deliveries, long remaining, List<Read
             if (delivery.retries == 0) {
                 parts.add(record.bytes());
             } else {
-                parts.addAll(Records.withReconsumeTimes(record, record.reconsumeTimes() + delivery.retries));
+                int count = Math.min(record.reconsumeTimes() + delivery.retries, maxCount);
+                parts.addAll(Records.withReconsumeTimes(record, Math.max(record.reconsumeTimes(), count)));
             }
         }
         return parts;

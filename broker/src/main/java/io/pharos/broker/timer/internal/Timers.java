@@ -23,6 +23,7 @@ import io.pharos.store.StoreRefused;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -207,6 +208,14 @@ public final class Timers implements MasterService {
                     "timer files cannot be written; check the broker's disk, or send to another broker");
         }
         return state.appendUnapplied(TimedMessages.park(message, dueMillis), wait);
+    }
+
+    /** Stores a retry durably until it is due. Null if timers are off, are backlogged, or may not be this long. */
+    public @Nullable CompletableFuture<Appended> trySchedule(Message retry, Duration delay) {
+        TimerSettings limits = settings.get();
+        return limits.enabled() && delay.toSeconds() < limits.maxDelaySeconds() && !table.isBacklogged()
+                ? schedule(retry, clock.wallMillis() + delay.toMillis(), true)
+                : null;
     }
 
     /** The record to append through the state log for a message whose timer properties were checked earlier. */

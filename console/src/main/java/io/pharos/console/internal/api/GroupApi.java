@@ -58,7 +58,7 @@ final class GroupApi {
     }
 
     private List<Outcome> create(Input input) {
-        String name = input.allow("name", "maxRetries", "ordered", "attributes", "cluster")
+        String name = input.allow("name", "maxRetries", "backoff", "ordered", "attributes", "cluster")
                 .required("name");
         Input.check("name", () -> ResourceNames.checkGroup(name));
         GroupChange settings = settings(input);
@@ -68,7 +68,7 @@ final class GroupApi {
 
     private List<Outcome> update(Input input) {
         GroupChange change =
-                settings(input.allow("maxRetries", "ordered", "attributes", "removeAttributes", "cluster"));
+                settings(input.allow("maxRetries", "backoff", "ordered", "attributes", "removeAttributes", "cluster"));
         if (change.isEmpty()) {
             throw new ApiException(400, null, "give at least one setting to change");
         }
@@ -80,11 +80,12 @@ final class GroupApi {
     }
 
     private static GroupChange settings(Input input) {
-        return new GroupChange(
+        GroupChange change = new GroupChange(
                 input.integer("maxRetries", 0, Integer.MAX_VALUE),
                 input.has("ordered") ? Boolean.valueOf(input.flag("ordered")) : null,
                 TopicApi.attributes(input),
                 Set.copyOf(input.list("removeAttributes")));
+        return Input.at("backoff", () -> change.withBackoff(input.text("backoff")));
     }
 
     private static Scope scope(Input input) {

@@ -424,6 +424,8 @@ export const chinese = {
     "Held messages": "持有的消息",
     "Leave empty to keep it.": "留空则保持不变。",
     "Optional. The default is 16.": "可选，默认为 16。",
+    "Backoff": "退避间隔",
+    "Such as 1s..10m, 5s,30s,5m or default. Leave empty to keep it.": "例如 1s..10m、5s,30s,5m 或 default。留空则保持不变。",
     "Retry limit": "重试次数上限",
     "Updated group {0}": "已更新消费者组 {0}",
     "Ordered group": "顺序消费者组",

@@ -13,6 +13,7 @@ import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.TagExpressions;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.route.Names;
 import io.pharos.spring.PharosListener;
 import io.pharos.spring.internal.PharosProperties;
@@ -37,7 +38,12 @@ import org.springframework.util.Assert;
 final class ListenerSettings {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSettings.class);
     private static final Duration MAX_POP_DELAY = Duration.ofHours(2);
-    private static final int DEFAULT_RETRIES = 16;
+
+    /** The defaults of two properties. A group's backoff replaces them. */
+    private static final Duration DEFAULT_POP_DELAY = Duration.ofSeconds(10);
+
+    private static final Duration DEFAULT_LOCAL_DELAY = Duration.ofSeconds(1);
+
     private static final int MAX_PULL_BATCH = 10_000;
     private static final int MAX_THREADS = 1000;
     private static final int MAX_UNACKNOWLEDGED = 100_000;
@@ -61,10 +67,9 @@ final class ListenerSettings {
     private final PharosProperties.Listener defaults;
     private final String group;
     private final int concurrency;
-    private final int maxRetries;
 
-    /** A limit that the application has set holds for every failure. */
-    private final boolean waitsForDatabase;
+    /** Null for the group's limit. One that the application has set holds for every failure, also an outage of the database. */
+    private final @Nullable Integer maxRetries;
 
     /** 0 for the client's default. */
     private final int maxUnacknowledged;
@@ -95,13 +100,14 @@ final class ListenerSettings {
         concurrency =
                 number("concurrency", resolver.apply(annotation.concurrency()), defaults.concurrency(), 1, MAX_THREADS);
         String retries = resolver.apply(annotation.maxRetries());
-        waitsForDatabase = retries.isEmpty() && defaults.maxRetries() == null;
-        maxRetries = number(
-                "maxRetries",
-                retries,
-                Objects.requireNonNullElse(defaults.maxRetries(), DEFAULT_RETRIES),
-                0,
-                Integer.MAX_VALUE);
+        maxRetries = retries.isEmpty() && defaults.maxRetries() == null
+                ? null
+                : number(
+                        "maxRetries",
+                        retries,
+                        Objects.requireNonNullElse(defaults.maxRetries(), 0),
+                        0,
+                        Integer.MAX_VALUE);
         String open = resolver.apply(annotation.maxUnacknowledged());
         maxUnacknowledged = open.isEmpty() ? 0 : number("maxUnacknowledged", open, 0, 1, MAX_UNACKNOWLEDGED);
         autoStartup = flag("autoStartup", resolver.apply(annotation.autoStartup()), defaults.autoStartup());
@@ -271,20 +277,27 @@ final class ListenerSettings {
         Stream.concat(defaults.deadLetterOn().stream(), Stream.of(annotation.deadLetterOn()))
                 .forEach(type -> builder.deadLetterOn(type.asSubclass(Throwable.class)));
         applyRetryDelay(builder, mode);
-        if (waitsForDatabase) {
+        if (maxRetries != null) {
+            builder.maxRetries(maxRetries);
+        } else {
+            builder.defaultMaxRetries(RetryPolicy.DEFAULT_RETRIES);
             SuspectedOutage suspected = new SuspectedOutage(Clock.system());
             builder.retryWithoutLimitIf(failure -> DatabaseOutage.isCauseOf(failure) || suspected.test(failure));
         }
-        return builder.threads(concurrency).maxRetries(maxRetries).recordFailureCause();
+        return builder.threads(concurrency).recordFailureCause();
     }
 
     private void applyRetryDelay(ConsumerBuilder builder, ListenerMode mode) {
         if (retryDelay != null) {
             builder.retryDelay(retryDelay, Objects.requireNonNullElse(maxRetryDelay, retryDelay));
         } else if (mode.pops()) {
-            builder.retryDelay(Collections.min(List.of(defaults.popRetryDelay(), MAX_POP_DELAY)), MAX_POP_DELAY);
+            if (!defaults.popRetryDelay().equals(DEFAULT_POP_DELAY)) {
+                builder.retryDelay(Collections.min(List.of(defaults.popRetryDelay(), MAX_POP_DELAY)), MAX_POP_DELAY);
+            }
         } else {
-            builder.localRetryDelay(defaults.localRetryDelay());
+            if (!defaults.localRetryDelay().equals(DEFAULT_LOCAL_DELAY)) {
+                builder.localRetryDelay(defaults.localRetryDelay());
+            }
             if (defaults.retryDelayLevel() != null) {
                 builder.retryDelayLevel(defaults.retryDelayLevel());
             }

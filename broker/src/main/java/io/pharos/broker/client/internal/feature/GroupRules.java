@@ -15,6 +15,7 @@ import io.pharos.broker.send.RetryGroups;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.remoting.LogLimiter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -118,6 +119,11 @@ public final class GroupRules implements PullGroups, RetryGroups {
     @Override
     public boolean isPaused(String group) {
         return GroupPause.appliesTo(group, groups::find);
+    }
+
+    @Override
+    public RetryPolicy policyOf(String group) {
+        return RetryPolicy.of(groups.find(group));
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.pharos.broker.send.SendSettings;
 import io.pharos.broker.send.Sending;
 import io.pharos.broker.send.Writability;
 import io.pharos.broker.send.internal.InflatedSends;
+import io.pharos.broker.send.internal.RetryTimer;
 import io.pharos.broker.send.internal.SendPath;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.stats.Statistics;
@@ -62,7 +63,12 @@ public final class SendFeature implements Feature {
     private final InflatedSends inflated;
 
     public SendFeature(
-            FeatureContext context, MessageStore store, Topics topics, ClientsFeature clients, Statistics statistics) {
+            FeatureContext context,
+            MessageStore store,
+            Topics topics,
+            ClientsFeature clients,
+            Statistics statistics,
+            RetryTimer timer) {
         LiveConfig config = context.config();
         guard = context.guard();
         logLimiter = context.logLimiter();
@@ -76,6 +82,7 @@ public final class SendFeature implements Feature {
                 topic -> topics.becameReadOnlyWithin(topic, grace));
         HostShares newTopics = new HostShares("topics", MAX_TOPICS_PER_HOST, "mqadmin updateTopic");
         retrying = new Retrying(store, topics, clients.rules(), writability, settings, statistics, newTopics);
+        retrying.retryTimer().add(timer);
         this.store = store;
         this.topics = topics;
         surroundings = new Sending.Surroundings(clock, () -> config.live().maxMessageSize(), statistics, newTopics);

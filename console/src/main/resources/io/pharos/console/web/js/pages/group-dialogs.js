@@ -12,6 +12,9 @@ import { toast } from "../ui/toast.js";
 const retriesField = (hint) =>
     field({ name: "maxRetries", label: t("Retry limit"), hint, attributes: { inputMode: "numeric" } });
 
+/** @param {string} hint */
+const backoffField = (hint) => field({ name: "backoff", label: t("Backoff"), hint });
+
 /** @param {boolean} initial */
 const orderedField = (initial) =>
     field({
@@ -41,6 +44,7 @@ export function CreateGroup({ onClose }) {
         field({ name: "name", label: t("Name"), hint: t("Letters, digits and the characters _ - % |") }),
         clusterField(),
         retriesField(t("Optional. The default is 16.")),
+        backoffField(t("Optional. For example: {0}", "1s..10m")),
         attributesField(),
         orderedField(false),
     );
@@ -57,6 +61,7 @@ export function EditGroup({ group, onClose }) {
         { title: t("Edit {0}", group.name), submit: t("Save"), onSubmit, onClose },
         clusterField(),
         retriesField(t("Leave empty to keep it.")),
+        backoffField(t("Such as 1s..10m, 5s,30s,5m or default. Leave empty to keep it.")),
         attributesField(),
         Object.keys(group.attributes).length > 0 &&
             field({

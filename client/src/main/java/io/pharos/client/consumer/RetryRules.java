@@ -1,0 +1,67 @@
+package io.pharos.client.consumer;
+
+import io.pharos.protocol.internal.backoff.RetryBackoff;
+import io.pharos.protocol.internal.retry.RetryDelays;
+import io.pharos.protocol.internal.retry.RetryPolicy;
+import io.pharos.protocol.message.DelayLevels;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The retry settings of a listener. Its group's policy supplies those that it has not set.
+ *
+ * @param defaultRetries the limit if neither has one
+ * @param delayLevel 0 lets the broker choose the delay
+ * @param backoff replaces the two other delays
+ */
+record RetryRules(
+        @Nullable Integer maxRetries,
+        int defaultRetries,
+        int delayLevel,
+        @Nullable Duration localDelay,
+        @Nullable Backoff backoff,
+        boolean recordsCause,
+        Outages outages) {
+    private static final Duration LOCAL_DELAY = Duration.ofSeconds(1);
+    private static final Backoff POP_BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofHours(2));
+
+    /** False if the group's policy cannot change the outcome of a failure. */
+    boolean needsPolicy(boolean retriesLocally) {
+        return maxRetries == null || !hasOwnDelay(retriesLocally);
+    }
+
+    boolean hasOwnDelay(boolean retriesLocally) {
+        return backoff != null || (retriesLocally ? localDelay != null : delayLevel > 0);
+    }
+
+    int limit(RetryPolicy group) {
+        return maxRetries != null ? maxRetries : group.limitOr(defaultRetries);
+    }
+
+    /** The delay of a retry within the consumer. */
+    Duration localDelay(RetryPolicy group, int retries) {
+        if (backoff != null) {
+            return backoff.after(retries);
+        }
+        return localDelay != null ? localDelay : groupDelay(group, retries, LOCAL_DELAY);
+    }
+
+    /** The delay of a retry through the broker, if that has the default levels. */
+    Duration brokerDelay(RetryPolicy group, int retries) {
+        if (backoff != null) {
+            return backoff.after(retries);
+        }
+        return delayLevel > 0
+                ? RetryDelays.ofLevel(DelayLevels.DEFAULT, delayLevel)
+                : groupDelay(group, retries, RetryDelays.byDefault(retries));
+    }
+
+    Duration popDelay(RetryPolicy group, int retries) {
+        return backoff != null ? backoff.after(retries) : groupDelay(group, retries, POP_BACKOFF.after(retries));
+    }
+
+    private static Duration groupDelay(RetryPolicy group, int retries, Duration fallback) {
+        RetryBackoff ofGroup = group.backoff();
+        return ofGroup == null ? fallback : ofGroup.after(retries);
+    }
+}

@@ -1,0 +1,36 @@
+package io.pharos.protocol.broker;
+
+import io.pharos.protocol.internal.backoff.ApacheBackoff;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
+import io.pharos.protocol.internal.retry.RetryPolicy;
+import java.util.Map;
+
+/** Keeps the members and the attribute that store a group's retry policy consistent when the group changes. */
+final class GroupRetries {
+    private GroupRetries() {}
+
+    /**
+     * Corrects the attributes and the other members that a request has resulted in.
+     *
+     * @throws io.pharos.protocol.frame.RequestFailed if a group with a backoff gets a malformed {@code groupRetryPolicy}
+     */
+    static void reconcile(
+            GroupConfig before, int maxRetries, Map<String, String> attributes, Map<String, String> others) {
+        if (maxRetries < 0 || !Integer.toString(maxRetries).equals(others.get(RetryPolicy.LIMIT_MEMBER))) {
+            others.remove(RetryPolicy.LIMIT_MEMBER);
+        }
+        RetryBackoff old = RetryBackoff.in(before.attributes());
+        RetryBackoff next = RetryBackoff.in(attributes);
+        if (old != null && (next == null || next.equals(old))) {
+            ApacheBackoff requested = ApacheBackoff.in(others);
+            // mqadmin sends the default with every update, so only another value is a choice.
+            if (!requested.equals(ApacheBackoff.DEFAULT) && !requested.equals(ApacheBackoff.of(old))) {
+                attributes.remove(RetryBackoff.ATTRIBUTE);
+                return;
+            }
+        }
+        if (old != null || next != null) {
+            others.put(ApacheBackoff.MEMBER, (next == null ? ApacheBackoff.DEFAULT : ApacheBackoff.of(next)).json());
+        }
+    }
+}
