@@ -1,5 +1,6 @@
 package io.pharos.simulation;
 
+import java.util.Arrays;
 import io.pharos.simulation.rule.Excuse;
 import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.run.Run;
@@ -35,14 +36,33 @@ final class Search {
     /** Returns false after a fault. */
     boolean playSeed(long seed) throws IOException {
         Run.Result result = play(Generator.generate(seed), seed);
-        System.out.printf(
-                "seed %d: %.0f simulated seconds, history %s%n",
-                seed, result.seconds(), result.history().digest());
+        System.out.printf("seed %d: %.0f simulated seconds%n", seed, result.seconds());
         for (Excuse excuse : Excuse.values()) {
             excuses.merge(excuse, result.excuses().count(excuse), Integer::sum);
             excusedSeeds.merge(excuse, Math.min(1, result.excuses().count(excuse)), Integer::sum);
         }
+        if (Boolean.getBoolean("twice")) {
+            compare(result, play(result.scenario(), seed));
+        }
         return judge("seed-" + seed, result);
+    }
+
+    /** Prints where two runs of a seed part, if they do. */
+    private static void compare(Run.Result first, Run.Result second) throws IOException {
+        List<String> one = first.history().trace();
+        List<String> other = second.history().trace();
+        int line = Arrays.mismatch(one.toArray(), other.toArray());
+        if (line < 0) {
+            System.out.printf("seed %d repeats its history%n", first.seed());
+        } else {
+            System.out.printf(
+                    "seed %d differs in %s and %s:%n  %s%n  %s%n",
+                    first.seed(),
+                    save("seed-" + first.seed() + "-first", first),
+                    save("seed-" + first.seed() + "-second", second),
+                    one.get(Math.min(line, one.size() - 1)),
+                    other.get(Math.min(line, other.size() - 1)));
+        }
     }
 
     Run.Result play(Scenario scenario, long seed) throws IOException {

@@ -1,5 +1,6 @@
 package io.pharos.simulation.history;
 
+import java.util.function.Function;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.internal.runtime.Simulator;
 import io.pharos.simulation.scenario.Step.Verb;
@@ -60,13 +61,17 @@ public final class History {
         return lines;
     }
 
-    /** Equal for two runs in which each send and each delivery has had the same time and outcome. */
-    public String digest() {
-        CRC32 sum = new CRC32();
-        sends.forEach(send -> sum.update((send.end() + " " + send.queue()).hashCode()));
-        readings.forEach(
-                reading -> reading.processed.forEach((send, time) -> sum.update((send.id + " " + time).hashCode())));
-        return Long.toHexString(sum.getValue());
+    /** The time of each line, and the time and outcome of each send and delivery, in the order of time. */
+    public List<String> trace() {
+        return Stream.of(
+                        lines.stream().map(line -> line.split("(?<=\\d) ", 2)[0]),
+                        sends.stream().map(send -> String.format(Locale.ROOT, "%13.7f %s", send.end(), send.queue())),
+                        readings.stream()
+                                .flatMap(reading -> reading.processed.entrySet().stream())
+                                .map(done -> String.format(Locale.ROOT, "%13.7f %d", done.getValue(), done.getKey().id)))
+                .flatMap(Function.identity())
+                .sorted()
+                .toList();
     }
 
     public Send beginSend(String client, int process, String topic, String key) {

@@ -143,7 +143,9 @@ public final class RepeatRule {
             return Excuse.CONSUMER_FAILED;
         }
         if (history.hadOutage(
-                from - Conditions.NOTICE_SECONDS,
+                reading.way == Subscription.Way.APACHE_PULL
+                        ? from - Conditions.SETTLING_SECONDS
+                        : from - Conditions.NOTICE_SECONDS,
                 committed,
                 outage -> outage.concerns(reading.way == Subscription.Way.HTTP ? any -> true : stores))) {
             return Excuse.COMMIT_LOST;
