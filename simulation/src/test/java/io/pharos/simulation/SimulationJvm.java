@@ -59,6 +59,9 @@ final class SimulationJvm {
                 "-XX:+UseSerialGC",
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
+                // With one identity hash for all objects, hash tables have the same order in each run.
+                "-XX:+UnlockExperimentalVMOptions",
+                "-XX:hashCode=2",
                 "-Xbootclasspath/a:" + locationOf(Agent.class) + File.pathSeparator + locationOf(ClassReader.class),
                 "-javaagent:" + writeAgentJar(directory),
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",

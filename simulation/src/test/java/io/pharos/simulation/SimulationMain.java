@@ -1,5 +1,6 @@
 package io.pharos.simulation;
 
+import io.prometheus.metrics.core.util.Scheduler;
 import io.pharos.simulation.run.Run;
 import io.pharos.simulation.scenario.Scenario;
 import io.pharos.suite.internal.Soak;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.apache.rocketmq.logging.org.slf4j.LoggerFactory;
 
 /** The main class of the simulation's JVM. It prints a line for each result, which {@link SimulationTest} reads. */
 public final class SimulationMain {
@@ -26,11 +28,18 @@ public final class SimulationMain {
 
     private SimulationMain() {}
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        startSharedThreads();
         Watchdog.start();
         new SimulationMain().run();
         // Some libraries have started real threads.
         System.exit(0);
+    }
+
+    /** These threads exist once in a JVM. As simulated ones, they would make the first run differ from the others. */
+    private static void startSharedThreads() throws InterruptedException {
+        Scheduler.awaitInitialization();
+        var unused = LoggerFactory.getILoggerFactory();
     }
 
     private void run() throws IOException {

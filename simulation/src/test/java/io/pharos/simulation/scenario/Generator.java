@@ -226,6 +226,10 @@ public final class Generator {
 
     private void mishapInChange() {
         String command = canRestart() && script.chance(50) ? RESTART : change();
+        if (command.contains(";") && script.chance(70)) {
+            mishapInDeletion(command.split(";", -1));
+            return;
+        }
         String moment = moment(command);
         boolean isInterrupted = script.chance(command.endsWith(RESTART) ? 80 : 50);
         script.add("at %s %s", moment, isInterrupted ? "interrupt" : outage(script.between(3, 60)));
@@ -239,6 +243,20 @@ public final class Generator {
         if (script.chance(80)) {
             script.add("retry");
         }
+        script.pause(5, 45);
+    }
+
+    /** The operator repeats the deletion, and then creates the name for its next owner. */
+    private void mishapInDeletion(String... commands) {
+        int seconds = script.between(3, 40);
+        script.add(
+                "at %s %s",
+                script.chance(60) ? "1 topic" : moment(commands[0]),
+                script.chance(30) ? "interrupt" : outage(seconds));
+        script.run(commands[0]);
+        script.pause(seconds, seconds + 30);
+        script.add("retry");
+        script.run(commands[1]);
         script.pause(5, 45);
     }
 

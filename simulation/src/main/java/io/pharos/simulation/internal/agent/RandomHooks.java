@@ -2,6 +2,8 @@ package io.pharos.simulation.internal.agent;
 
 import io.pharos.simulation.internal.runtime.Simulator;
 import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 
@@ -19,6 +21,16 @@ public final class RandomHooks {
     /** Replaces {@link UUID#randomUUID}. */
     public static UUID randomUUID() {
         return new UUID(nextLong(), nextLong());
+    }
+
+    /** Replaces {@link Collections#shuffle(List)}, which keeps one generator in a JVM. */
+    public static void shuffle(List<?> list) {
+        Collections.shuffle(list, new SeededRandom());
+    }
+
+    /** Replaces {@link Math#random}, for the same reason. */
+    public static double random() {
+        return new SeededRandom().nextDouble();
     }
 
     /** Replaces {@link Random}. */

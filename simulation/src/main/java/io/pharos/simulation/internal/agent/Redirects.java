@@ -8,6 +8,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -40,6 +41,8 @@ final class Redirects {
                 .add(Instant.class, TimeHooks.class, "now")
                 .add(CompletableFuture.class, TimeHooks.class, "orTimeout", "completeOnTimeout", "delayedExecutor")
                 .add(UUID.class, RandomHooks.class, "randomUUID")
+                .add(Collections.class, RandomHooks.class, "shuffle")
+                .add(Math.class, RandomHooks.class, "random")
                 .add(Thread.class, ThreadHooks.class, "currentThread")
                 .add(LockSupport.class, ThreadHooks.class, "unpark")
                 .add(FileChannel.class, DiskHooks.class, "open", "tryLock", "force")

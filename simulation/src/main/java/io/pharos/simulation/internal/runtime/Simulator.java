@@ -48,7 +48,7 @@ public final class Simulator {
     private final List<SimulatedThread> ready = new ArrayList<>();
     private final Queue<SimulatedThread> wokenFromOutside = new ConcurrentLinkedQueue<>();
     private final List<SimulatedThread> atMonitors = new ArrayList<>();
-    private final Map<Thread, SimulatedThread> byVisibleThread = new ConcurrentHashMap<>();
+    private final Map<Long, SimulatedThread> byVisibleThread = new ConcurrentHashMap<>();
     private final NavigableMap<Long, Long> nanosByRealMillis = new TreeMap<>();
     private final AtomicLong steps = new AtomicLong();
     private SplittableRandom random = new SplittableRandom(0);
@@ -170,7 +170,7 @@ public final class Simulator {
             return;
         }
         SimulatedThread thread = new SimulatedThread(this, process, visible);
-        if (byVisibleThread.putIfAbsent(visible, thread) != null) {
+        if (byVisibleThread.putIfAbsent(visible.getId(), thread) != null) {
             throw new IllegalThreadStateException(visible.getName() + " has already started");
         }
         process.threads.add(thread);
@@ -178,7 +178,7 @@ public final class Simulator {
     }
 
     void forget(SimulatedThread thread) {
-        byVisibleThread.remove(thread.visible);
+        byVisibleThread.remove(thread.visible.getId());
         thread.process.threads.remove(thread);
         atMonitors.remove(thread);
     }
@@ -206,7 +206,7 @@ public final class Simulator {
 
     /** The thread that runs the code of the given one. Any thread may call this. */
     public Thread actualThread(Thread visible) {
-        SimulatedThread thread = byVisibleThread.get(visible);
+        SimulatedThread thread = byVisibleThread.get(visible.getId());
         return thread == null ? visible : thread.virtual;
     }
 
