@@ -69,7 +69,7 @@ final class NoteTargets {
         if (topic == null || !request.value().matches("[0-9]{1,15}") || !fits(request, user)) {
             return Target.EVERYTHING;
         }
-        return roster.missing().stream()
+        return roster.withoutMaster().stream()
                 .filter(group -> NoteKeys.changed(group.name()).equals(request.namespace()))
                 .map(group -> new Target(group.cluster(), null, topic))
                 .findFirst()

@@ -334,6 +334,16 @@ public final class RosterService {
                 .orElse(null);
     }
 
+    /** The members whose master has not registered since this server's start, or has left. */
+    public List<RosterEntry> withoutMaster() {
+        return roster.groups().stream()
+                .filter(group -> group.state() == RosterEntry.State.MEMBER
+                        && Stream.ofNullable(routes.group(group.name()))
+                                .flatMap(routed -> routed.members().stream())
+                                .noneMatch(member -> member.id() == 0 && !member.restored()))
+                .toList();
+    }
+
     /** The members that have no registered replica. */
     public List<RosterEntry> missing() {
         return roster.groups().stream()

@@ -84,7 +84,7 @@ public final class NameCleanup {
         if (deletion.stream().allMatch(Outcome::ok)) {
             Survey<BrokerRef> groups = Survey.of(client, scope, BrokerClient::ref);
             // The deletion has named the groups that are down.
-            List<String> down = groups.members().missing(scope).stream()
+            List<String> down = groups.members().withoutMaster(scope).stream()
                     .map(RosterEntry::name)
                     .toList();
             ChangeExecutor.run(ChangePlan.of(

@@ -23,9 +23,13 @@ public record BrokerRef(
     /** The master's address. Changes never go to a slave, where replication would undo them. */
     public String address() {
         if (master == null) {
-            throw new AdminException(AdminException.Kind.UNREACHABLE, "broker " + name + " has no master; start it");
+            throw new AdminException(AdminException.Kind.UNREACHABLE, noMaster(name));
         }
         return master;
+    }
+
+    static String noMaster(String name) {
+        return "broker " + name + " has no master; start it";
     }
 
     @Override

@@ -44,8 +44,15 @@ public final class ChangeExecutor {
         survey.members().requireConfirmed(survey.value().keySet());
         ClusterCatalog catalog = plan.shared() == null ? ClusterCatalog.inactive(survey) : ClusterCatalog.of(survey);
         List<Outcome> outcomes = run(plan, catalog);
-        catalog.awaitAgreement(outcomes);
-        return outcomes;
+        List<Outcome> uninformed = catalog.awaitAgreement(outcomes);
+        return plan.kind() != ChangePlan.Kind.REVOKING
+                ? outcomes
+                : outcomes.stream()
+                        .map(outcome -> uninformed.stream()
+                                .filter(failure -> failure.target().equals(outcome.target()))
+                                .findFirst()
+                                .orElse(outcome))
+                        .toList();
     }
 
     private static List<Outcome> run(ChangePlan plan, ClusterCatalog catalog) {
@@ -117,7 +124,9 @@ public final class ChangeExecutor {
                     outcomes.add(new Outcome(server, true, detail));
                 }
             });
-            if (outcomes.addAll(results.failures())) {
+            outcomes.addAll(results.failures());
+            List<String> absent = catalog == null ? List.of() : catalog.absent();
+            if (!results.ignoring(absent).failures().isEmpty()) {
                 break;
             }
         }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A change of the cluster, which only {@link ChangeExecutor} applies.
  *
  * @param survey from which it was made; null if it concerns only the servers that it names
- * @param phases the steps by broker group or address. A phase runs in parallel, and only if the previous one has succeeded
+ * @param phases the steps by broker group or address. A phase runs in parallel, and only if the previous one has succeeded on
+ *     every group that does not catch up
  * @param shared null unless the brokers record the change in their catalogs
  */
 public record ChangePlan(

@@ -133,7 +133,7 @@ public final class ClusterCatalog {
 
     /** The failures of a survey, without those of the groups that are down and will catch up. */
     public static List<Outcome> obstaclesIn(Survey<?> survey) {
-        return survey.members().missing(survey.scope()).isEmpty()
+        return survey.members().withoutMaster(survey.scope()).isEmpty()
                 ? survey.failures()
                 : of(survey).withoutAbsent(survey).failures();
     }
@@ -237,10 +237,10 @@ public final class ClusterCatalog {
         return unrecorded.get();
     }
 
-    /** The members that are down, and that will apply everything that the command has changed so far. */
+    /** The members that have no master, and that will apply everything that the command has changed so far. */
     public List<String> absent() {
         Set<String> followers = unrecorded() > 0 ? Set.of() : followersIn(masters);
-        return members.missing(survey.reach()).stream()
+        return members.withoutMaster(survey.reach()).stream()
                 .map(RosterEntry::name)
                 .filter(followers::contains)
                 .toList();
@@ -310,10 +310,13 @@ public final class ClusterCatalog {
 
     /** What becomes of a group in {@link #absent}. */
     public String describeAbsent(String name) {
-        return leavesOutAbsent
-                ? "is down, and gets no queues of an ordered topic by itself; when it is back, run 'pharos broker add "
-                        + name + "'"
-                : "is down, and catches up when it returns";
+        boolean isDown = !members.registered().contains(name);
+        if (leavesOutAbsent) {
+            return (isDown ? "is down" : "has no master")
+                    + ", and gets no queues of an ordered topic by itself; when it is back, run 'pharos broker add "
+                    + name + "'";
+        }
+        return isDown ? "is down, and catches up when it returns" : "has no master, and catches up when it has one";
     }
 
     private ChangeTag forRunningGroups(ChangeTag tag) {
@@ -358,9 +361,11 @@ public final class ClusterCatalog {
 
     /**
      * Waits until the running groups have the change in their catalogs, including those that had nothing to do. A later
-     * change to one broker could otherwise be overwritten.
+     * change to one broker could otherwise be overwritten. The replicas of absent groups then refuse what it takes away.
+     *
+     * @return the failures of a change of users: one for each of those replicas that has not responded
      */
-    public void awaitAgreement(List<Outcome> outcomes) {
+    public List<Outcome> awaitAgreement(List<Outcome> outcomes) {
         List<BrokerClient> running = masters.keySet().stream()
                 .filter(broker -> outcomes.stream()
                         .noneMatch(outcome -> !outcome.ok() && outcome.target().equals(broker.name())))
@@ -368,19 +373,33 @@ public final class ClusterCatalog {
         if (hasRecorded && running.size() > 1 && !areEqual(statuses(members, running, false))) {
             var unused = statuses(members, running, true);
         }
-        if (hasRecorded && !absent().isEmpty()) {
-            var unused = statuses(members, returned(), true);
+        if (!hasRecorded || absent().isEmpty()) {
+            return List.of();
         }
+        Partial<Map<BrokerClient, GetCatalogStatus.Status>> responses = query(members, replicasOfAbsent(), true);
+        if (!recordedNotes.isEmpty()) {
+            // A busy replica responds before its comparison has ended.
+            var unused = members.client().map(responses.value().keySet(), ClusterCatalog::sync);
+        }
+        return responses.failures().stream()
+                .filter(failure -> !failure.hasResponse())
+                .map(failure -> new Outcome(
+                        failure.target(),
+                        false,
+                        "a replica of " + failure.target() + " may admit users as before: " + failure.detail()
+                                + "; stop it, or run this command again once it responds"))
+                .toList();
     }
 
-    /** The absent groups that have registered since the command began. They may have compared their catalogs before its change. */
-    private List<BrokerClient> returned() {
+    /** Their slaves, and the masters that have registered since the command began. They may have compared their catalogs before its change. */
+    private List<BrokerClient> replicasOfAbsent() {
         List<String> absent = absent();
         Roster present =
                 Roster.read(members.client(), List.copyOf(members.views().keySet()));
         return present.registrations().values().stream()
-                .map(data -> new BrokerClient(members.client(), BrokerRef.of(data)))
-                .filter(broker -> broker.ref().master() != null && absent.contains(broker.name()))
+                .filter(group -> absent.contains(group.brokerName()))
+                .flatMap(group -> group.addresses().values().stream()
+                        .map(address -> BrokerClient.at(members.client(), group.brokerName(), address)))
                 .toList();
     }
 

@@ -108,7 +108,7 @@ final class ReturnGuard {
                     .ifPresent(name -> new Stamps(members).noteChange(name, catalog.millis()));
         }
         if (revokes) {
-            // Its master is down or frozen, and a group may be removed before the command is repeated.
+            // Its master is frozen or lacks replicas, and a group may be removed before the command is repeated.
             outcomes.stream()
                     .filter(outcome -> !outcome.ok())
                     .filter(outcome -> members.lacksReplica(outcome.target())
@@ -125,6 +125,7 @@ final class ReturnGuard {
     private boolean isRefusedByAll(List<Outcome> outcomes) {
         return !catalog.hasRecorded()
                 && survey.value().keySet().stream()
+                        .filter(broker -> !absent.contains(broker.name()))
                         .allMatch(broker -> outcomes.stream()
                                 .anyMatch(outcome -> outcome.target().equals(broker.name())
                                         && (outcome.code() == ResponseCode.NO_PERMISSION

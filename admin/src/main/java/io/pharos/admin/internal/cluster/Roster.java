@@ -8,6 +8,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of the cluster, according to the name servers that respond. It is the first step of a {@link ClusterSnapshot}, and
@@ -38,7 +40,8 @@ import java.util.stream.Stream;
  * @param views the registered brokers of each name server that responds
  * @param unreachable the other name servers
  * @param rosters by the name servers that keep one; none of Apache RocketMQ or of Pharos 1.0 does
- * @param registrations by group, preferably from a name server that lists its master
+ * @param registrations by group, preferably from a name server that lists its master. Of an unconfirmed group, only the
+ *     replicas that respond
  * @param unconfirmed the groups whose master the name servers know only from their saved routes
  */
 public record Roster(
@@ -87,16 +90,16 @@ public record Roster(
     /** Waits until these brokers have registered with one of the name servers, or throws. A copied name server has the routes of another cluster. */
     public void requireConfirmed(Collection<BrokerClient> brokers) {
         List<BrokerClient> doubtful = brokers.stream()
-                .filter(broker -> unconfirmed.contains(broker.name()))
+                .filter(broker -> broker.ref().master() != null && unconfirmed.contains(broker.name()))
                 .toList();
         Predicate<Roster> confirms = now -> doubtful.stream()
                 .allMatch(broker -> !now.unconfirmed.contains(broker.name())
                         && now.addressesOf(broker.name()).values().stream()
                                 .anyMatch(own -> own.containsValue(broker.ref().address())));
         if (!doubtful.isEmpty() && !confirms.test(await(client, REGISTRATION_TIMEOUT, confirms))) {
-            throw AdminException.rejected("nothing was changed: the name servers know " + doubtful
-                    + " only from their saved routes, as if their directory were a copy from another cluster; check the brokers' namesrvAddr."
-                    + " If those brokers are down, run the command again once their routes have expired");
+            throw AdminException.rejected(
+                    "nothing was changed: the name servers know " + doubtful
+                            + " only from their saved routes, as if their directory were a copy from another cluster; check the brokers' namesrvAddr");
         }
     }
 
@@ -122,6 +125,8 @@ public record Roster(
                 .forEach(view -> view.brokers()
                         .forEach((name, data) -> registrations.merge(
                                 name, data, (first, other) -> first.addresses().containsKey(0L) ? first : other)));
+        client.map(unconfirmed, name -> responding(client, registrations.get(name)))
+                .forEach((name, running) -> registrations.compute(name, (same, saved) -> running.orElse(null)));
         return new Roster(
                 client,
                 views.value(),
@@ -138,6 +143,24 @@ public record Roster(
                         .toList(),
                 refused,
                 unconfirmed);
+    }
+
+    /** A saved route outlives a broker that has stopped while its name server was down. Empty if no replica responds. */
+    private static Optional<BrokerData> responding(AdminClient client, @Nullable BrokerData saved) {
+        if (saved == null) {
+            return Optional.empty();
+        }
+        SortedMap<Long, String> addresses = new TreeMap<>(saved.addresses());
+        client
+                .gather(saved.addresses().values(), address -> client.call(address, new GetCatalogStatus(false, false)))
+                .failures()
+                .stream()
+                .filter(failure -> !failure.hasResponse())
+                .forEach(failure -> addresses.values().remove(failure.target()));
+        return addresses.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new BrokerData(
+                        saved.cluster(), saved.brokerName(), addresses, saved.zoneName(), saved.enableActingMaster()));
     }
 
     /** Throws if no name server has responded. */
@@ -267,14 +290,24 @@ public record Roster(
 
     /** The members of a scope that have no registered replica, except those that the caller has left out. */
     public List<RosterEntry> missing(Scope scope) {
+        return withoutMaster(scope).stream()
+                .filter(group -> !registrations.containsKey(group.name()))
+                .toList();
+    }
+
+    /** The members that a change cannot reach: the {@link #missing} ones, and those of which only slaves run. */
+    public List<RosterEntry> withoutMaster(Scope scope) {
         return absent(scope)
                 .filter(group -> group.state() == State.MEMBER && !client.leavesOut(group.name()))
                 .toList();
     }
 
-    /** The members and the retired groups of a scope that have no registered replica. */
+    /** The members and the retired groups of a scope that have no registered master. */
     Stream<RosterEntry> absent(Scope scope) {
-        return groupsOf(scope).filter(group -> !registrations.containsKey(group.name()));
+        return groupsOf(scope).filter(group -> {
+            BrokerData data = registrations.get(group.name());
+            return data == null || !data.addresses().containsKey(0L);
+        });
     }
 
     /** The running groups of a scope whose real store may return. A cluster's only group has no other to catch up with. */
@@ -299,6 +332,15 @@ public record Roster(
     /** A failure for each {@link #missing} member, because a command that misses one has not succeeded. */
     public List<Outcome> failures(Scope scope) {
         return missing(scope).stream().map(Roster::failure).toList();
+    }
+
+    /** The same for each member {@link #withoutMaster}. */
+    public List<Outcome> failuresOfChange(Scope scope) {
+        return withoutMaster(scope).stream()
+                .map(group -> registrations.containsKey(group.name())
+                        ? new Outcome(group.name(), false, BrokerRef.noMaster(group.name()))
+                        : failure(group))
+                .toList();
     }
 
     private static Outcome failure(RosterEntry group) {

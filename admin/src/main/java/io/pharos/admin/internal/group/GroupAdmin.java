@@ -185,7 +185,7 @@ public final class GroupAdmin {
                                         return "created";
                                     }
                                     settings.requireEqualTo(existing);
-                                    if (!tables.members().missing(scope).isEmpty()) {
+                                    if (!tables.members().withoutMaster(scope).isEmpty()) {
                                         // This changes nothing, but records the group for those that are down.
                                         settings.store(broker, existing);
                                     }
@@ -252,7 +252,7 @@ public final class GroupAdmin {
 
         tables.requireOneCluster();
 
-        Request check = tables.members().missing(scope).isEmpty()
+        Request check = tables.members().withoutMaster(scope).isEmpty()
                 ? new CheckGroupDeletion(group)
                 : Networks.withField(new CheckGroupDeletion(group), CheckGroupDeletion.PARTIAL_FIELD, "true");
         tables.value().keySet().forEach(broker -> broker.call(check, ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
@@ -306,7 +306,7 @@ public final class GroupAdmin {
         Partial<Optional<Group>> described = describeForDeletion(scope, group);
         // The executor decides on the groups that are down.
         described
-                .ignoring(pops.members().missing(scope).stream()
+                .ignoring(pops.members().withoutMaster(scope).stream()
                         .map(RosterEntry::name)
                         .toList())
                 .requireComplete();

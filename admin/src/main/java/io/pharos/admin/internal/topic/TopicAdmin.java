@@ -185,7 +185,9 @@ public final class TopicAdmin {
                                 TopicExtension.addConfiguredGroups(earlier, broker);
                                 String done = createOn(broker, topics, fresh, settings, elsewhere);
                                 if (elsewhere.containsKey(broker)
-                                        && !tables.members().missing(scope).isEmpty()) {
+                                        && !tables.members()
+                                                .withoutMaster(scope)
+                                                .isEmpty()) {
                                     // This changes nothing, but records the topic for the groups that are down.
                                     broker.putTopic(requireNonNull(elsewhere.get(broker)));
                                 }
@@ -399,7 +401,7 @@ public final class TopicAdmin {
                 .forEach((broker, current) ->
                         queues.putAll(KeyMoves.changedQueues(broker.name(), current, change.applyTo(current))));
         boolean needsOperator = !queues.isEmpty()
-                && !found.members().missing(scope).isEmpty()
+                && !found.members().withoutMaster(scope).isEmpty()
                 && keepsOrder(found.value().values().iterator().next());
         Sharing shared = needsOperator
                 ? null

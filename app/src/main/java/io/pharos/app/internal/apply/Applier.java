@@ -10,6 +10,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicExtension;
@@ -124,7 +125,7 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
         List<String> absent = catalog.absent();
         return cluster
                 .members()
-                .failures(new Scope(
+                .failuresOfChange(new Scope(
                         cluster.value().keySet().iterator().next().ref().cluster(), List.of()))
                 .stream()
                 .filter(down -> !absent.contains(down.target()))
@@ -134,7 +135,11 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
 
     /** Reads each changed broker once, and checks that it has what was created, and that the name servers list its changed topics. */
     void verify(List<Change> changes) {
-        catalog.awaitAgreement(List.of());
+        List<Outcome> uninformed = catalog.awaitAgreement(List.of());
+        if (!uninformed.isEmpty()
+                && changes.stream().anyMatch(change -> change.target().type() == CatalogKind.USER)) {
+            throw AdminException.rejected(uninformed.get(0).detail());
+        }
         Map<String, List<Change>> byBroker = changes.stream()
                 .filter(change -> change.action() != Change.Kind.DELETE)
                 .collect(Collectors.groupingBy(Change::broker));

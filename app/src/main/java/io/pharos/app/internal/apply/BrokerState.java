@@ -32,22 +32,24 @@ record BrokerState(
         Map<String, UserDetails> users,
         @Nullable Map<QuotaSubject, Quota> quotas) {
     /**
-     * Throws unless every registered broker responds, because a partial view would give a wrong file or plan. One name server is
+     * Throws unless every registered master responds, because a partial view would give a wrong file or plan. One name server is
      * enough, because brokers register with all.
      */
     static Survey<BrokerState> read(Roster members, Scope scope) {
         Survey<BrokerState> all = Survey.of(members, scope, BrokerState::of).ignoringNameServers();
         all.partial()
-                .ignoring(members.missing(scope).stream().map(RosterEntry::name).toList())
+                .ignoring(members.withoutMaster(scope).stream()
+                        .map(RosterEntry::name)
+                        .toList())
                 .requireComplete();
         all.requireOneCluster();
         return all;
     }
 
-    /** A sentence for each group of these brokers' cluster that is down, and was not drained. */
+    /** A sentence for each group of these brokers' cluster that has no master, and was not drained. */
     static List<String> missing(Roster members, List<BrokerState> present) {
         String cluster = present.isEmpty() ? null : present.get(0).broker.ref().cluster();
-        return members.failures(new Scope(cluster, List.of())).stream()
+        return members.failuresOfChange(new Scope(cluster, List.of())).stream()
                 .map(Outcome::detail)
                 .toList();
     }

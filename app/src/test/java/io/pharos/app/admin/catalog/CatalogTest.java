@@ -30,6 +30,7 @@ import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetTopicConfig;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.ListUsers;
@@ -41,6 +42,7 @@ import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.message.Records;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.suite.internal.Tags;
@@ -798,6 +800,70 @@ class CatalogTest {
 
         assertThatThrownBy(() -> asShop.call(new GetTopicConfig("orders", null)))
                 .hasMessageContaining("user shop has changed");
+    }
+
+    @Test
+    void slaveWithoutItsMasterRefusesOnlyWhatAChangeTakesAway() throws Exception {
+        List<String> revoked = List.of("deleted", "disabled", "rotated", "limited", "denied");
+        for (String user : Stream.concat(revoked.stream(), Stream.of("reader")).toList()) {
+            addUser(user);
+            ok("acl grant " + user + " Sub Topic:orders", "acl grant " + user + " Sub Group:billing");
+        }
+        Messages.send(b, "orders", "first");
+        BrokerClient slave = startGroup("slave", "brokerName=b", "brokerId=1", "brokerRole=SLAVE");
+        await().ignoreExceptions()
+                .until(() -> status(slave).digest() == status(b).digest());
+        revoked.forEach(user -> awaitPull(slave, user));
+        stopGroup("b");
+
+        ok(
+                "topic update orders --retention 30d -y",
+                "group update billing --max-retries 5",
+                "quota set --topic orders --messages-in 1000",
+                "acl grant reader Sub Topic:invoices",
+                "acl grant reader Get Topic:orders");
+        pull(slave, "reader");
+
+        Map<String, String> revocations = Map.of(
+                "deleted", "user delete deleted -y",
+                "disabled", "user update disabled --disable",
+                "rotated", "user rotate rotated --overlap 0s",
+                "limited", "acl revoke limited Topic:orders",
+                "denied", "acl deny denied Sub Topic:orders -y");
+        revocations.forEach((user, command) -> {
+            ok(command);
+            assertThatThrownBy(() -> pull(slave, user)).hasMessageContaining("user " + user + " has changed");
+        });
+        pull(slave, "reader");
+
+        ok("group pause billing");
+        awaitRefusedPull(slave, "billing has changed");
+        ok("group resume billing");
+        awaitPull(slave, "reader");
+
+        ok("topic delete orders -y");
+        awaitRefusedPull(slave, "orders has changed");
+        b = startGroup("b");
+        await().ignoreExceptions().until(() -> status(slave).digest() == status(a).digest());
+        assertThat(slave.topics()).doesNotContainKey("orders");
+    }
+
+    private void pull(BrokerClient broker, String user) {
+        PullMessage pull = new PullMessage(
+                false, "billing", "orders", 0, 0, 8, PullMessage.SUBSCRIPTION, 0, 0, "*", 0, "TAG", null);
+        assertThat(Records.of(client(user, user + "-secret")
+                        .call(broker.ref().address(), pull)
+                        .body()))
+                .hasSize(1);
+    }
+
+    private void awaitPull(BrokerClient broker, String user) {
+        await().ignoreExceptions().untilAsserted(() -> pull(broker, user));
+    }
+
+    private void awaitRefusedPull(BrokerClient broker, String reason) {
+        await().untilAsserted(
+                        () -> assertThatThrownBy(() -> pull(broker, "reader")).hasMessageContaining(reason));
     }
 
     private ChangeTag tag(String... fields) {

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Runs every administrative command, {@link PharosAdmin} and the console against each outage. Group a is healthy, and b is not. */
@@ -384,6 +385,48 @@ class OutageCommandsTest {
         return Stream.of(queries(), changes(), removals(), membership())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** The name servers still list b, by its slave or by their saved routes. That changes nothing for a command. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void changesGoOnWithoutAMaster(boolean hasSlave) throws Exception {
+        start(hasSlave ? Outage.SLAVE : Outage.BROKER_GROUP);
+        fill();
+        if (hasSlave) {
+            cluster.stopBroker("b");
+        } else {
+            List.of(1, 2).forEach(number -> cluster.nameServer(number).stop());
+            cluster.stopBroker("b");
+            cluster.restartNameServer(1, List.of());
+            cluster.restartNameServer(2, List.of());
+        }
+        await().until(() -> Roster.read(a.client()).unconfirmed().equals(hasSlave ? Set.of() : Set.of("b")));
+        assertThat(Roster.read(a.client()).addressesOf("b")).hasSize(2);
+
+        SoftAssertions softly = new SoftAssertions();
+        for (Row row : Stream.concat(changes().stream(), removals().stream()).toList()) {
+            Cli.Result result = cluster.run(row.command);
+            String label = row.command + "\n" + result.all();
+            softly.assertThat(result.code()).as(label).isEqualTo(row.exits.charAt(Outage.BROKER_GROUP.ordinal()) - '0');
+            if (row.exits.equals("00100")) {
+                softly.assertThat(label)
+                        .contains(hasSlave ? "has no master, and catches up" : "is down, and catches up");
+                softly.assertThat(row.effect.test(a)).as("on a: %s", label).isTrue();
+            }
+        }
+        softly.assertAll();
+
+        b = cluster.startBroker("b", SERVERS);
+        await().untilAsserted(() -> {
+            assertThat(b.topics()).containsKeys("new", "declared").doesNotContainKey("orders");
+            assertThat(b.groups())
+                    .containsKey("new")
+                    .containsEntry("canary", a.groups().get("canary"))
+                    .doesNotContainKey("billing");
+            assertThat(BrokerUsers.of(b).list()).map(UserDetails::name).containsOnly("clerk", "imported", "servers");
+            assertThat(quotas(b)).isEqualTo(quotas(a));
+        });
     }
 
     /** Compares each tool's verdict on b with a real send and a real read. */

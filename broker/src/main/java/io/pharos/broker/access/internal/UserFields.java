@@ -16,6 +16,7 @@ import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.internal.access.UserInfo;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.UserChange;
 import java.io.IOException;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -112,6 +114,34 @@ public final class UserFields {
         source.entrySet().stream()
                 .filter(field -> isReplayed.test(field.getKey()) && grantsNoMore(field, wanted.get(field.getKey())))
                 .forEach(field -> wanted.put(field.getKey(), field.getValue()));
+    }
+
+    /** Whether a change of some fields leaves a user all that it could do before. A new secret does not. */
+    public static boolean keepsAccess(Map<String, String> before, Map<String, String> after, Set<String> changed) {
+        return changed.stream().allMatch(field -> {
+            String old = before.get(field);
+            String next = after.get(field);
+            if (!isRight(field)) {
+                return Set.of(SUPER, ENABLED).contains(field) && ("true".equals(next) || "false".equals(old));
+            }
+            return old == null
+                    ? next == null || parseRight(Map.entry(field, next)).allow()
+                    : old.equals(next) || grantsNoMore(Map.entry(field, old), next);
+        });
+    }
+
+    /** Whether a field is that of a right on one topic or consumer group, which meets a condition. */
+    public static boolean isRightOn(String field, BiPredicate<CatalogKind, String> subject) {
+        if (!isRight(field)) {
+            return false;
+        }
+        AclResource resource = AclResource.parse(field.split(" ", 3)[2]);
+        return !resource.prefix()
+                && switch (resource.type()) {
+                    case TOPIC -> subject.test(CatalogKind.TOPIC, resource.name());
+                    case GROUP -> subject.test(CatalogKind.GROUP, resource.name());
+                    default -> false;
+                };
     }
 
     /** Whether a field is that of a right. */

@@ -12,6 +12,7 @@ import io.pharos.protocol.internal.catalog.GetCatalogStatus.Removal;
 import io.pharos.protocol.internal.catalog.ResolveConflict;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.group.PurgeTopic;
+import io.pharos.protocol.internal.pause.GroupPause;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class Backlog {
     private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
     private static final String RETENTION = ChangeTag.RETENTION;
+    private static final String PAUSED = ChangeTag.ATTRIBUTE + GroupPause.ATTRIBUTE;
     static final Key DEFAULT_RETENTION = new Key(CatalogKind.SETTING, BrokerTables.RESERVED_HOURS);
 
     /** A retired group removes no message until its operator brings it back. */
@@ -57,6 +59,7 @@ final class Backlog {
     private long apacheUntilMillis;
 
     private static final class Item {
+        private final Key key;
         private String source;
         private Offer offer;
         private boolean isDisputed;
@@ -67,6 +70,7 @@ final class Backlog {
         Item(String source, Offer offer) {
             this.source = source;
             this.offer = offer;
+            key = offer.entry().key();
         }
     }
 
@@ -149,12 +153,15 @@ final class Backlog {
         return items.size();
     }
 
-    /** The highest stamp that is offered for a subject; 0 for none. */
-    long latestOf(Key key) {
+    boolean has(Key key) {
+        return items.containsKey(key);
+    }
+
+    /** A subject's entry with all that is offered for it. */
+    Entry merged(Key key) {
         return items.getOrDefault(key, List.of()).stream()
-                .mapToLong(item -> item.offer.entry().latest())
-                .max()
-                .orElse(0);
+                .map(item -> item.offer.entry())
+                .reduce(catalog.get(key), (known, offered) -> known.with(offered.fields()));
     }
 
     /** The changes that wait for an operator. */
@@ -180,35 +187,41 @@ final class Backlog {
 
     /**
      * The subjects that clients must not use yet. A refused update, or deletion of a group, stops no client, because it may wait for
-     * consumers to finish. Nor does an update that waits for an operator, or one that a slave lacks.
+     * consumers to finish. Nor does an update that waits for an operator.
      */
     Set<Key> withheld(boolean mayApply) {
-        return due().filter(item -> item.offer.entry().key().kind() == CatalogKind.USER
-                        || (removalsOf(item.offer.entry()).findAny().isPresent()
-                                && (item.refusal == null
-                                        || item.offer.entry().key().kind() != CatalogKind.GROUP))
-                        || (mayApply && item.refusal == null && item.conflict == null))
-                .map(item -> item.offer.entry().key())
+        return due().filter(item ->
+                        (removes(item.offer.entry()) && (item.refusal == null || item.key.kind() != CatalogKind.GROUP))
+                                || (mayApply && item.refusal == null && item.conflict == null)
+                                || ((!mayApply || item.key.kind() == CatalogKind.USER) && restricts(item.key)))
+                .map(item -> item.key)
                 .collect(Collectors.toSet());
+    }
+
+    /** Whether the changes may take access from a user, or pause a consumer group. A slave serves on without any others. */
+    private boolean restricts(Key key) {
+        Entry merged = merged(key);
+        Map<String, String> local = requireNonNullElse(tables.read(key), Map.of());
+        Set<String> changed = merged.changedSince(catalog.get(key));
+        // A deleted topic or group is refused anyway, and the rights on it are deleted too.
+        changed.removeIf(field -> UserFields.isRightOn(field, (kind, name) -> deletes(merged(new Key(kind, name)))));
+        Map<String, String> next = merged.applyTo(local, changed);
+        return key.kind() == CatalogKind.USER
+                ? merged.start() > catalog.get(key).start() || !UserFields.keepsAccess(local, next, changed)
+                : changed.contains(PAUSED) && "true".equals(next.get(PAUSED));
     }
 
     /** The topics whose retention an entry names, whether or not this broker may apply it now. */
     Stream<Key> retentions() {
-        return entries()
-                .filter(entry -> entry.key().kind() == CatalogKind.TOPIC
-                        && entry.stampOf(RETENTION) > catalog.get(entry.key()).stampOf(RETENTION))
-                .map(Entry::key);
-    }
-
-    /** Whether an entry changes the retention of all topics that have none of their own. */
-    boolean hasDefaultRetention() {
-        return items.containsKey(DEFAULT_RETENTION);
+        return items.keySet().stream()
+                .filter(key -> key.kind() == CatalogKind.TOPIC)
+                .filter(key -> merged(key).stampOf(RETENTION) > catalog.get(key).stampOf(RETENTION));
     }
 
     /** A line for each entry that the broker has refused. */
     List<String> refusals() {
         return due().filter(item -> item.refusal != null)
-                .map(item -> item.offer.entry().key() + ": " + item.refusal)
+                .map(item -> item.key + ": " + item.refusal)
                 .toList();
     }
 
@@ -270,6 +283,10 @@ final class Backlog {
         return removals.build();
     }
 
+    boolean removes(Entry entry) {
+        return removalsOf(entry).findAny().isPresent();
+    }
+
     Stream<Entry> entries() {
         return items.values().stream().flatMap(List::stream).map(item -> item.offer.entry());
     }
@@ -277,10 +294,10 @@ final class Backlog {
     /** Returns what waits for an operator; null for nothing. */
     private @Nullable Conflict apply(Item item, long keptUntilMillis) {
         Entry offered = item.offer.entry();
-        if (keptUntilMillis == UNDECIDED && removalsOf(offered).findAny().isPresent()) {
+        if (keptUntilMillis == UNDECIDED && removes(offered)) {
             return null;
         }
-        Key key = offered.key();
+        Key key = item.key;
         Entry known = catalog.get(key);
         boolean purges = purges(offered) && ChangeTag.millisOf(offered.stampOf(Entry.PURGED)) >= keptUntilMillis;
         boolean deletes = deletes(offered)
@@ -327,23 +344,22 @@ final class Backlog {
     /** Sets the fields, except those that would lose messages which nobody has agreed to lose. */
     private @Nullable Conflict update(Item item, Entry known, @Nullable Map<String, String> local) {
         Entry offered = item.offer.entry();
-        Key key = offered.key();
         Entry merged = known.with(offered.fields());
-        Map<String, String> wanted = isOlderThanStore(key, merged.latest())
+        Map<String, String> wanted = isOlderThanStore(item.key, merged.latest())
                 ? adopted(item, merged, local)
                 : wanted(item, known, merged, local);
         Conflict waiting = null;
         Set<String> lossy = local == null || wanted == null ? Set.of() : lossyFields(item, merged, local, wanted);
         if (local != null && wanted != null && !lossy.isEmpty()) {
             Conflict conflict = losses.ofUpdate(merged, lossy, local, wanted);
-            ResolveConflict decision = decisionOn(key, conflict);
+            ResolveConflict decision = decisionOn(item.key, conflict);
             if (decision == null || decision.keep()) {
                 lossy.forEach(field -> wanted.compute(field, (same, value) -> local.get(field)));
             }
             waiting = decision == null ? conflict : null;
         }
         if (wanted != null && !wanted.equals(local)) {
-            tables.write(key, wanted);
+            tables.write(item.key, wanted);
         }
         recorder.store(
                 waiting == null ? merged : known.with(offered.without(lossy).fields()));
@@ -453,14 +469,13 @@ final class Backlog {
 
     /** What its source has had and lost, as by {@code mqadmin}, does not come back. */
     private boolean creates(Item item, Entry known, Entry merged) {
-        CatalogKind kind = merged.key().kind();
         List<String> groups = merged.groupsIn(Entry.GROUPS);
         return merged.stampOf(Entry.CREATED) > merged.stampOf(Entry.DELETED)
                 && (merged.stampOf(Entry.GROUPS) > known.stampOf(Entry.GROUPS) || merged.start() > known.start())
-                && (kind != CatalogKind.TOPIC
+                && (item.key.kind() != CatalogKind.TOPIC
                         || (groups.stream().anyMatch(ownNames::contains)
                                 && !isOlderThanStore(merged.key(), merged.stampOf(Entry.GROUPS))))
                 && (item.offer.current() != null
-                        || (kind.holdsMessages() && merged.isComplete() && !groups.contains(item.source)));
+                        || (item.key.kind().holdsMessages() && merged.isComplete() && !groups.contains(item.source)));
     }
 }

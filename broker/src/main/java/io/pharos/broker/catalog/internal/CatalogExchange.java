@@ -243,7 +243,7 @@ final class CatalogExchange {
         } else if (listed.stream().anyMatch(peers::isPaused)) {
             return Peers.REFUSED;
         }
-        return listed.stream().anyMatch(peers::isFollower) ? Peers.UNRESPONSIVE : Peers.ABSENT;
+        return listed.stream().anyMatch(peers.followers()::contains) ? Peers.UNRESPONSIVE : Peers.ABSENT;
     }
 
     /** In every round, because a broker does not know that it was frozen or cut off, and has counted as down. */
@@ -352,9 +352,7 @@ final class CatalogExchange {
     /** Brings the witnesses of the served names up to date. */
     private void checkServed(ClusterDirectory.Listing listing, Map<String, String> reached, long beganNanos) {
         collectServed();
-        List<Entry> removing = backlog.entries()
-                .filter(entry -> backlog.removalsOf(entry).findAny().isPresent())
-                .toList();
+        List<Entry> removing = backlog.entries().filter(backlog::removes).toList();
         Set<Key> removedNames = removing.stream().map(Entry::key).collect(Collectors.toSet());
         copied.awaitRemovalOf(removedNames);
         boolean hadContact = served.contacts().stream().anyMatch(name -> !name.equals(ServedNames.NAME_SERVERS));
@@ -486,7 +484,7 @@ final class CatalogExchange {
                 .findFirst()
                 .orElse(null);
         Standing.Lacking lacking = new Standing.Lacking(
-                notes.missing().toList(),
+                notes.missing(mayApply ? catalog::get : backlog::merged).toList(),
                 doubted().sorted().toList(),
                 state.records() == ExchangeState.Records.BINDING
                         ? records.unsettled().sorted().toList()
@@ -500,7 +498,8 @@ final class CatalogExchange {
                     Quoted.boundedReason(next.problems().get(0)));
         }
         standing = next;
-        lacksDefaultRetention = backlog.hasDefaultRetention() || doubted().anyMatch(Backlog.DEFAULT_RETENTION::equals);
+        lacksDefaultRetention =
+                backlog.has(Backlog.DEFAULT_RETENTION) || doubted().anyMatch(Backlog.DEFAULT_RETENTION::equals);
         closed = next.withheld();
     }
 }

@@ -173,11 +173,6 @@ public final class CatalogService implements StoreIdentity.Listener {
                 : within(request(CatalogExchange.Cause.PREPARATION), PREPARATION_TIMEOUT);
     }
 
-    @Override
-    public void announced(boolean asMaster, CompletionStage<@Nullable Void> attempt) {
-        // Only an accepted registration matters.
-    }
-
     /** The other masters may have registered meanwhile, and they learn of this one by its round. */
     @Override
     public void accepted(ExtFields notices) {
@@ -364,8 +359,7 @@ public final class CatalogService implements StoreIdentity.Listener {
         } else if (descriptor.plane() == Plane.BROKER) {
             return null;
         }
-        boolean isChange = CatalogKind.changedBy(descriptor.spec()).isPresent();
-        boolean changesUser = CatalogKind.changedBy(descriptor.spec()).orElse(null) == CatalogKind.USER;
+        CatalogKind changed = CatalogKind.changedBy(descriptor.spec()).orElse(null);
         return (request, sender, handler) -> {
             requireExchangeAfterFreeze(sender.credential());
             Set<Key> withheld = exchange.standing().withheld();
@@ -378,10 +372,10 @@ public final class CatalogService implements StoreIdentity.Listener {
                         .filter(key -> key.kind() == CatalogKind.GROUP || descriptor.action() == Action.PUB)
                         .forEach(exchange.served()::served);
             }
-            if (changesUser && !withheld.isEmpty() && sources.isMaster()) {
+            if (changed == CatalogKind.USER && !withheld.isEmpty() && sources.isMaster()) {
                 return changeUser(withheld, request, () -> tagged.intercept(request, sender, handler));
             }
-            return isChange ? tagged.intercept(request, sender, handler) : handler.get();
+            return changed != null ? tagged.intercept(request, sender, handler) : handler.get();
         };
     }
 

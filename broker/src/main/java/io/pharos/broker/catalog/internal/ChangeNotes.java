@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -109,7 +110,13 @@ final class ChangeNotes {
     }
 
     Stream<Missing> missing() {
-        return subjects.stream().flatMap(this::changesOf).filter(change -> isOpen(change.note(), stampOf(change)));
+        return missing(recorder.catalog()::get);
+    }
+
+    Stream<Missing> missing(Function<Key, Entry> known) {
+        return subjects.stream()
+                .flatMap(this::changesOf)
+                .filter(change -> isOpen(change.note, stampOf(change, known.apply(change.user))));
     }
 
     /** The users with a missing change that is newer than all that this group knows of them. No group can wait for such an entry in turn. */
@@ -134,8 +141,7 @@ final class ChangeNotes {
     }
 
     /** That of the last change of the same field here. A grant must not pass for the revocation of another right. */
-    private long stampOf(Missing missing) {
-        Entry entry = recorder.catalog().get(missing.user);
+    private static long stampOf(Missing missing, Entry entry) {
         return entry.fields().keySet().stream()
                 .filter(field -> NoteKeys.recorded(missing.user.name(), missing.change, field)
                         .equals(missing.note))

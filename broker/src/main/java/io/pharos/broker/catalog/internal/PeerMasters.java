@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
 final class PeerMasters {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMasters.class);
     private static final String NONCE = "nonce";
+    private static final String PROOF = "catalog page ";
+    private static final String UNTRUSTED =
+            "give all brokers the same innerClientAuthenticationCredentials, or list them in operatorAllow";
 
     private final CatalogSources sources;
     private final Calls calls;
@@ -62,13 +65,9 @@ final class PeerMasters {
     /** The response to another broker's request. */
     Reply respond(FetchCatalog request, Page page) {
         byte[] body = page.encode();
-        ExtFields fields = ExtFields.of(NONCE, proofOf(request.nonce()));
+        ExtFields fields = ExtFields.of(NONCE, PROOF + request.nonce());
         Supplier<Credential> own = sources.access().peerCredential();
         return Reply.ok(own == null ? fields : Signatures.signed(fields, ByteBuffer.wrap(body), own.get()), body);
-    }
-
-    private static String proofOf(long nonce) {
-        return "catalog page " + nonce;
     }
 
     /** A group has restarted, perhaps with another build or credential. */
@@ -79,11 +78,6 @@ final class PeerMasters {
     /** Whether a group runs, but takes no part in this catalog. */
     boolean isPaused(String group) {
         return paused.containsKey(group);
-    }
-
-    /** Whether a group is known to keep this catalog. */
-    boolean isFollower(String group) {
-        return members.followers().contains(group);
     }
 
     List<GetCatalogStatus.Obstacle> obstacles() {
@@ -157,19 +151,11 @@ final class PeerMasters {
                             pages.put(address, page);
                         }
                     } else if (response.code() == ResponseCode.SUCCESS) {
-                        pause(
-                                group,
-                                new Pause(
-                                        address,
-                                        now,
-                                        false,
-                                        "give all brokers the same innerClientAuthenticationCredentials, or list them in operatorAllow"));
+                        pause(group, new Pause(address, now, false, UNTRUSTED));
                     } else if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
                             || response.code() == ResponseCode.NO_PERMISSION) {
-                        pause(
-                                group,
-                                new Pause(
-                                        address, now, false, Quoted.boundedReason(String.valueOf(response.remark()))));
+                        String reason = Quoted.boundedReason(String.valueOf(response.remark()));
+                        pause(group, new Pause(address, now, false, reason));
                     }
                 });
         return pages;
@@ -190,7 +176,7 @@ final class PeerMasters {
                 credentials == null || name == null ? null : credentials.get().find(name);
         if (signer != null
                 && signer.planes().contains(Plane.BROKER)
-                && proofOf(nonce).equals(response.ext().get(NONCE))
+                && (PROOF + nonce).equals(response.ext().get(NONCE))
                 && Stream.concat(Stream.of(signer.credential()), Stream.ofNullable(signer.other()))
                         .anyMatch(secret -> Signatures.areSigned(response.ext(), response.body(), secret))) {
             return true;

@@ -43,9 +43,8 @@ final class RemovedSources {
     /** The time of a removal that this group has not dealt with; otherwise 0. A restored group gets its own mark from the source. */
     private long removalOf(String source) {
         long millis = stamps.getOrDefault(NoteKeys.removal(source), 0L);
-        Key mark = new Key(CatalogKind.CLUSTER, markOf(source));
-        long dealtWith = Math.max(recorder.catalog().get(mark).latest(), backlog.latestOf(mark));
-        return ChangeTag.millisOf(dealtWith) < millis ? millis : 0;
+        Entry mark = backlog.merged(new Key(CatalogKind.CLUSTER, markOf(source)));
+        return ChangeTag.millisOf(mark.latest()) < millis ? millis : 0;
     }
 
     /** Whether one of these groups has returned from a removal that this group has not dealt with. */
@@ -56,10 +55,8 @@ final class RemovedSources {
     /** Passes an offer on to the backlog, unless it has ended with the removal of its source. */
     void add(String source, Offer offer) {
         Entry entry = offer.entry();
-        CatalogKind kind = entry.key().kind();
         long lacking = entry.latestBeyond(recorder.catalog().get(entry.key()));
-        if (kind != CatalogKind.USER
-                && kind != CatalogKind.CLUSTER
+        if (!List.of(CatalogKind.USER, CatalogKind.CLUSTER).contains(entry.key().kind())
                 && !backlog.isOlderThanStore(lacking)
                 && removalOf(source) > 0
                 && ChangeTag.millisOf(lacking) <= removalOf(source)) {
@@ -75,7 +72,7 @@ final class RemovedSources {
      * @param sources the groups that have responded
      */
     void decline(Collection<String> sources) {
-        if (ended.stream().anyMatch(entry -> backlog.latestOf(entry.key()) > 0)) {
+        if (ended.stream().anyMatch(entry -> backlog.has(entry.key()))) {
             return;
         }
         synchronized (recorder) {

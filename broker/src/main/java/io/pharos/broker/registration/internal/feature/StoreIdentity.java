@@ -50,7 +50,7 @@ public final class StoreIdentity {
     /** Its methods must not block. */
     public interface Listener {
         /** The broker registers in a role. {@code attempt} completes when the reachable name servers have responded, or seconds later. */
-        void announced(boolean asMaster, CompletionStage<@Nullable Void> attempt);
+        default void announced(boolean asMaster, CompletionStage<@Nullable Void> attempt) {}
 
         /** A name server has accepted the broker as the master, with the fields that {@link StoreId} names. */
         void accepted(ExtFields notices);
