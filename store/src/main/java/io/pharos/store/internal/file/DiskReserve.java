@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.pharos.base.FileOps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -91,6 +92,16 @@ public final class DiskReserve implements AutoCloseable {
             write.run();
             return true;
         });
+    }
+
+    /** For small files that are written rarely, such as those that an election needs. */
+    public FileOps forSmallFiles() {
+        return new ReserveFileOps(FileOps.system(), this, false);
+    }
+
+    /** For a journal. Its table does not use the reserve, because each of its versions would take more. */
+    public FileOps forJournal() {
+        return new ReserveFileOps(FileOps.system(), this, true);
     }
 
     /** Whether half of the reserve would remain after a write, so that pops and acknowledgements could go on. */

@@ -1,7 +1,6 @@
 package io.pharos.broker.offset.internal.feature;
 
 import io.pharos.base.Clock;
-import io.pharos.base.FileOps;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
@@ -54,7 +53,7 @@ public final class OffsetsFeature implements Feature {
         queues = new StoreQueues(storage.store(), topics);
         offsets = Offsets.open(
                 config.get().configFolder().resolve("consumerOffset.json"),
-                new JournalFileOps(FileOps.system(), storage.store().reserve()),
+                storage.store().reserve().forJournal(),
                 queues,
                 context.clock(),
                 context.memory().heapBytes() / HEAP_PER_OFFSET,

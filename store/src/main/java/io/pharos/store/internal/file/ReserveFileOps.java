@@ -1,16 +1,12 @@
-package io.pharos.broker.offset.internal.feature;
+package io.pharos.store.internal.file;
 
 import io.pharos.base.FileOps;
-import io.pharos.store.internal.file.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Lets the offset journal use the disk reserve. The table does not, because each of its versions would take more of it, and
- * the journal has the changes.
- */
-record JournalFileOps(FileOps files, DiskReserve reserve) implements FileOps {
+/** Lets files other than the log use the disk reserve. */
+record ReserveFileOps(FileOps files, DiskReserve reserve, boolean onlyAppends) implements FileOps {
     @Override
     public void append(Path file, byte[] content) throws IOException {
         reserve.run(() -> files.append(file, content));
@@ -23,7 +19,11 @@ record JournalFileOps(FileOps files, DiskReserve reserve) implements FileOps {
 
     @Override
     public void writeAndSync(Path file, byte[] content) throws IOException {
-        files.writeAndSync(file, content);
+        if (onlyAppends) {
+            files.writeAndSync(file, content);
+        } else {
+            reserve.run(() -> files.writeAndSync(file, content));
+        }
     }
 
     @Override
