@@ -212,13 +212,14 @@ public final class RollingRestart {
         Server server = step.server();
         report("[" + (index + 1) + "/" + status.steps().size() + "] " + server);
         Stopping stopping = new Stopping(client, nameServers, waiter, server);
+        Optional<GrpcReconnects> reconnects = Optional.empty();
         if (!hasRestarted(step)) {
             // One process may hold a name server and a broker, so the other groups must be whole too.
             awaitReady(other -> !other.equals(server));
             if (server.role() == Server.Role.MASTER) {
                 moveMasters();
             }
-            stopWrites(server);
+            boolean isFenced = stopWrites(server);
             stopping.acquire(options.force());
             new Masters(client, waiter).moveAway(server);
             String current = runOf(server);
@@ -235,10 +236,16 @@ public final class RollingRestart {
                 return;
             }
             save(status.with(index, new Step(server, before, false)));
+            if (isFenced && server.role() != Server.Role.SLAVE) {
+                reconnects = GrpcReconnects.beforeStop(client);
+            }
             replaceProcess(stopping, server, before);
             restartedCount++;
         }
         awaitReady(server::equals);
+        if (reconnects.isPresent()) {
+            reconnects.get().await(waiter);
+        }
         resumeWrites(server, waiter);
         stopping.release();
         save(status.with(index, new Step(server, status.steps().get(index).run(), true)));
@@ -289,10 +296,11 @@ public final class RollingRestart {
         });
     }
 
-    /** An operator's own fence stays as it is. */
-    private void stopWrites(Server server) throws InterruptedException {
-        if (new StopRules(client, ClusterView.read(client)).needsWritesStopped(server)
-                && !runOf(server).equals(Runs.DOWN)) {
+    /** Returns whether the server needs that. An operator's own fence stays as it is. */
+    private boolean stopWrites(Server server) throws InterruptedException {
+        boolean isNeeded = new StopRules(client, ClusterView.read(client)).needsWritesStopped(server)
+                && !runOf(server).equals(Runs.DOWN);
+        if (isNeeded) {
             KeyMoves moves = new KeyMoves(client);
             waiter.until(() -> moves.stepToLeave(server.group(), false)
                     .flatMap(topic -> Refusal.forNow("the keys of topic " + topic + " are leaving")));
@@ -306,21 +314,24 @@ public final class RollingRestart {
             waiter.until(() -> moves.stepToLeave(server.group(), true)
                     .flatMap(topic -> Refusal.forNow("producers may still have the old route of topic " + topic)));
         }
+        return isNeeded;
     }
 
     /** The masters return the keys, so the next group can begin to leave meanwhile. */
     private void resumeWrites(Server server, Waiter retries) throws InterruptedException {
-        boolean hasKeys = server.role() != Server.Role.NAMESERVER && server.role() != Server.Role.SLAVE;
         Runnable askForKeys = () -> {
-            if (hasKeys) {
-                var unused = new KeyMoves(client).stepToReturn(Set.of(server.group()));
-            }
+            var unused = new KeyMoves(client).stepToReturn(Set.of(server.group()));
         };
         retries.until(() -> {
+            if (server.role() == Server.Role.NAMESERVER
+                    || (server.role() == Server.Role.SLAVE
+                            && fencesOn(server).stream().noneMatch(RollingRestart::isOwn))) {
+                return Optional.empty();
+            }
             // The masters must know before the route changes that a command does it.
             askForKeys.run();
             for (FenceAdmin.Fence fence : fencesOn(server)) {
-                if (fence.reason().equals(FENCE_REASON)) {
+                if (isOwn(fence)) {
                     client.call(fence.nameServer(), new LiftFence(null, server.group(), null, null));
                 }
             }
@@ -329,10 +340,11 @@ public final class RollingRestart {
         });
     }
 
+    private static boolean isOwn(FenceAdmin.Fence fence) {
+        return fence.reason().equals(FENCE_REASON);
+    }
+
     private List<FenceAdmin.Fence> fencesOn(Server server) {
-        if (server.role() == Server.Role.NAMESERVER || server.role() == Server.Role.SLAVE) {
-            return List.of();
-        }
         Partial<List<FenceAdmin.Fence>> fences = new FenceAdmin(client).list(nameServers);
         fences.requireComplete();
         return fences.value().stream()

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 record StopRules(AdminClient client, ClusterView cluster) {
     private static final String GRACE_KEY = "permissionGraceSeconds";
     private static final String MAX_LAG_KEY = "mirrorMaxLagSeconds";
+    private static final String IN_SYNC_KEY = "inSyncReplicas";
     private static final Duration ROUTE_REFRESH = Duration.ofSeconds(35);
 
     Optional<Refusal> check(Server server) {
@@ -41,13 +42,30 @@ record StopRules(AdminClient client, ClusterView cluster) {
         return replica(group, server.address());
     }
 
-    /** Whether no other replica can take over the server's sends. */
+    /** Whether the server's group cannot accept sends without it. */
     boolean needsWritesStopped(Server server) {
-        return server.role() == Server.Role.BROKER
-                || (server.role() == Server.Role.MASTER
-                        && cluster.group(server.group())
-                                .filter(group -> group.controllers().isEmpty())
-                                .isPresent());
+        Optional<BrokerGroup> fixed = cluster.group(server.group())
+                .filter(group -> group.controllers().isEmpty());
+        return switch (server.role()) {
+            case BROKER -> true;
+            case MASTER -> fixed.isPresent();
+            case SLAVE ->
+                fixed.filter(group -> group.hasMaster() && group.replicas().size() <= neededBy(group))
+                        .isPresent();
+            case NAMESERVER -> false;
+        };
+    }
+
+    /** How many replicas must stay in sync. Under a controller, an acknowledged message must always have a second copy. */
+    private long neededBy(BrokerGroup group) {
+        if (!group.controllers().isEmpty()) {
+            return Math.max(2, requireNonNullElse(group.minInSyncReplicas(), 0L));
+        }
+        KeyValues master =
+                BrokerClient.at(client, group.master().orElseThrow().address()).config();
+        // Apache RocketMQ 4.9 lacks the key, and waits for one slave.
+        long copies = master.has(IN_SYNC_KEY) ? master.number(IN_SYNC_KEY) : 2;
+        return "SYNC_MASTER".equals(master.values().get("brokerRole")) ? copies : 1;
     }
 
     /** The last standby that follows is the group's only copy in its region, and a lag limit stops sends without it. */
@@ -134,7 +152,7 @@ record StopRules(AdminClient client, ClusterView cluster) {
         if (!group.hasMaster()) {
             return Refusal.forNow(group.name() + " has no master");
         }
-        long needed = Math.max(2, requireNonNullElse(group.minInSyncReplicas(), 0L));
+        long needed = neededBy(group);
         List<Replica> others = group.replicas().stream()
                 .filter(replica -> !replica.address().equals(address))
                 .toList();
@@ -171,7 +189,13 @@ record StopRules(AdminClient client, ClusterView cluster) {
 
     /** Producers are gone when the broker rejects them, or when its routes have been read-only for one route refresh. */
     private Optional<Refusal> writes(Server server) {
-        BrokerClient broker = BrokerClient.at(client, server.address());
+        String master = server.role() != Server.Role.SLAVE
+                ? server.address()
+                : cluster.group(server.group())
+                        .flatMap(BrokerGroup::master)
+                        .map(Replica::address)
+                        .orElse(server.address());
+        BrokerClient broker = BrokerClient.at(client, master);
         if (broker.runtime().rejectsProducers()) {
             return Optional.empty();
         }
@@ -180,8 +204,11 @@ record StopRules(AdminClient client, ClusterView cluster) {
                         .filter(fence -> fence.isOn(server.group(), null))
                         .toList();
         if (fences.size() < cluster.views().size()) {
-            return Refusal.always("no replica can take over its sends; stop them first with 'pharos fence set "
-                    + server.group() + "' or 'pharos drain " + server.group() + "'");
+            String cause = master.equals(server.address())
+                    ? "no replica can take over its sends"
+                    : "its master needs it for every send";
+            return Refusal.always(cause + "; stop them first with 'pharos fence set " + server.group()
+                    + "' or 'pharos drain " + server.group() + "'");
         }
         KeyValues config = broker.config();
         Duration refresh = config.has(GRACE_KEY) ? Duration.ofSeconds(config.number(GRACE_KEY)) : ROUTE_REFRESH;

@@ -63,6 +63,15 @@ public final class Waiter {
         }
     }
 
+    /** Waits until a monotonic time. No timeout applies. */
+    void pauseUntil(long nanos, String reason) throws InterruptedException {
+        progress.accept("waiting: " + reason);
+        while (poller.clock().monotonicNanos() - nanos < 0) {
+            tick.run();
+            StopCheck.pause(poller);
+        }
+    }
+
     private static Optional<Refusal> check(Condition condition) {
         try {
             return condition.obstacle();

@@ -10,6 +10,7 @@ import io.pharos.admin.internal.restart.RestartStatus;
 import io.pharos.admin.internal.restart.RollingRestart;
 import io.pharos.admin.internal.restart.RollingRestart.Options;
 import io.pharos.admin.internal.restart.RollingRestart.Resume;
+import io.pharos.app.Cli;
 import io.pharos.app.fixture.RegionRig;
 import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.client.PharosClient;
@@ -20,6 +21,8 @@ import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.ClusterInfo;
 import io.pharos.suite.internal.Tags;
+import io.pharos.testcluster.BrokerNode;
+import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.CommandHook;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,15 +31,19 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The procedures of restart.md, with servers in this process. */
 @Tag(Tags.INTEGRATION)
@@ -57,7 +64,7 @@ class RestartTest {
 
     @AfterEach
     void stop() {
-        rig.close();
+        Stream.ofNullable(rig).forEach(ReplicaRig::close);
     }
 
     @Test
@@ -143,6 +150,43 @@ class RestartTest {
 
         assertThat(result.join()).contains("Restarted 2 servers");
         assertThat(rig.run("fence list")).doesNotContain("restart");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slaveWithAFixedRoleIsFencedOnlyIfSendsNeedIt(boolean isNeeded) throws Exception {
+        try (TestCluster cluster = TestCluster.local(directory.resolve("fixed"))
+                .nameServers(2)
+                .brokerSettings("permissionGraceSeconds=0")
+                .master("a")
+                .masterWithSlaves("b", 1, "inSyncReplicas=2")
+                .build()) {
+            BrokerNode master = cluster.group("b").replica(1);
+            BrokerNode slave = cluster.group("b").replica(2);
+            master.set("brokerRole=" + (isNeeded ? "SYNC_MASTER" : "ASYNC_MASTER"));
+            cluster.startNameServers();
+            cluster.group("a").start();
+            cluster.group("b").start().awaitHealthy();
+            String addresses = cluster.namesrvAddr();
+            Cli.expect(0, addresses, "topic create orders");
+            Map<String, Boolean> fenced = new HashMap<>();
+
+            CompletableFuture<Cli.Result> result = CompletableFuture.supplyAsync(
+                    () -> Cli.run(addresses, "restart --wait 2m --exec " + hook.command()),
+                    task -> new Thread(task).start());
+            hook.serve(result::isDone, (role, address) -> {
+                fenced.put(address, Cli.run(addresses, "fence list").out().contains("restart"));
+                Stream.concat(cluster.nameServers().stream(), cluster.brokers().stream())
+                        .filter(node -> node.address().equals(address))
+                        .findFirst()
+                        .orElseThrow()
+                        .restart();
+            });
+
+            assertThat(result.join().all()).contains("Restarted 5 servers");
+            assertThat(fenced).containsEntry(master.address(), true).containsEntry(slave.address(), isNeeded);
+            assertThat(Cli.run(addresses, "fence list").out()).doesNotContain("restart");
+        }
     }
 
     @Test

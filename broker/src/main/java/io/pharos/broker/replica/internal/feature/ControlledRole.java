@@ -83,7 +83,8 @@ final class ControlledRole implements RoleMode, ReplicaHost {
         log = storage.store().log();
         Clock clock = replication.context.clock();
         storedNanos = clock.monotonicNanos();
-        replicaFiles = new ReplicaFiles(directory, log, storage.store().reserve().forSmallFiles(), clock);
+        replicaFiles =
+                new ReplicaFiles(directory, log, storage.store().reserve().forSmallFiles(), clock);
         learned = new LearnedControllers(directory, FileOps.system());
         Replica.Settings settings = new Replica.Settings(
                 replicaFiles.identity(
