@@ -17,6 +17,8 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -29,6 +31,8 @@ import picocli.CommandLine.Spec;
 /** A command that connects to a cluster. Expected failures become one line on standard error and an exit code. */
 @Command(sortOptions = false, abbreviateSynopsis = true, usageHelpWidth = 100)
 public abstract class ClientCommand implements Callable<Integer> {
+    private static final int CHECK_MILLIS = 1_000;
+
     /** Exit code: everything succeeded. */
     public static final int DONE = 0;
 
@@ -153,10 +157,14 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** Says what listens at the name servers' addresses, if a failure has come from something else. */
     protected final String explained(String failure) {
+        return explanation().orElse(failure);
+    }
+
+    private Optional<String> explanation() {
         // The admin client describes a refused connection well enough.
         return admin == null || admin.nameServerFaults().stream().allMatch(NameServerFault.NO_CONNECTION::equals)
-                ? failure
-                : probe(admin).orElse(failure);
+                ? Optional.empty()
+                : probe(admin);
     }
 
     private Optional<String> probe(AdminClient client) {
@@ -170,9 +178,32 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** As {@link #fail}, for a client that has reached no server. It does not tell why, so the name servers are asked again. */
     protected final int failUnavailable(String cause) {
-        var unused =
-                admin().gather(admin().nameServers(), address -> admin().call(address, new GetBrokerClusterInfo()));
+        askNameServers(admin());
         return fail(probe(admin()).orElse(cause));
+    }
+
+    /**
+     * Why the name servers' addresses can never work, such as a lack of TLS. A client would try them until its timeout. Empty if
+     * that is not known at once, so that a name server that hangs or has yet to start delays nothing.
+     */
+    protected final Optional<String> wrongNameServers() {
+        AdminClient client = admin();
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            askNameServers(client);
+                            return explanation();
+                        },
+                        task -> {
+                            Thread thread = new Thread(task, "name-server-check");
+                            thread.setDaemon(true);
+                            thread.start();
+                        })
+                .completeOnTimeout(Optional.empty(), CHECK_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private static void askNameServers(AdminClient client) {
+        var unused = client.gather(client.nameServers(), address -> client.call(address, new GetBrokerClusterInfo()));
     }
 
     /** In {@code drain -n X status} the parent would consume the option, and the verb would use another cluster. */

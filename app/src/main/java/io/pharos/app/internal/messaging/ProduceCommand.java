@@ -9,6 +9,7 @@ import io.pharos.client.producer.Producer;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -79,6 +80,10 @@ public final class ProduceCommand extends MessagingCommand {
         }
         if (priority != null && (delay != null || deliverAt != null)) {
             throw usage("a delayed message cannot have a priority; leave out --priority or the delay");
+        }
+        Optional<String> wrong = wrongNameServers();
+        if (wrong.isPresent()) {
+            return fail(wrong.get());
         }
         if (delay != null) {
             timing = DelayOption.delay(delay, admin());
