@@ -184,15 +184,11 @@ class BatchTopicTest {
                 .singleElement()
                 .asString()
                 .containsPattern(uniqueKey + " +" + member.queueId() + " +" + member.offset() + "\\b");
-        BROKER.awaiting("the unique key").untilAsserted(() -> {
-            // This sub-command works only once in a process, because it keeps a client that it has shut down.
-            try (MqAdmin fresh = LAB.mqAdmin()) {
-                assertShows(
-                        fresh.run(SERVER.address(), "queryMsgByUniqueKey", "-t", TOPIC, "-i", uniqueKey)
+        BROKER.awaiting("the unique key")
+                .untilAsserted(() -> assertShows(
+                        ADMIN.run(SERVER.address(), "queryMsgByUniqueKey", "-t", TOPIC, "-i", uniqueKey)
                                 .out(),
-                        member);
-            }
-        });
+                        member));
     }
 
     private static void assertShows(String printed, Sent member) {

@@ -77,15 +77,7 @@ final class ToolsFixture {
     /** Runs a line of the table. */
     MqAdmin.Outcome run(String line) {
         int seconds = line.contains("@") ? ENDLESS_SECONDS : SECONDS;
-        if (!line.contains("queryMsgByUniqueKey")) {
-            return admin.run(seconds, server.address(), words(line));
-        }
-        // This sub-command works only once in a process, because it keeps a client that it has shut down.
-        try (MqAdmin fresh = lab.mqAdmin()) {
-            // The first command of a process also prints the set-up of its logging.
-            fresh.run(server.address(), "clusterList");
-            return fresh.run(seconds, server.address(), words(line));
-        }
+        return admin.run(seconds, server.address(), words(line));
     }
 
     /** The broker's settings in the file that a release's tools write. */

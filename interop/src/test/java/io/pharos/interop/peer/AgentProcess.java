@@ -34,6 +34,10 @@ final class AgentProcess {
         bounded(this::readResponse, START_SECONDS);
     }
 
+    ChildJvm child() {
+        return child;
+    }
+
     /** Sends a command and returns the words of its response, which must arrive within the given time. */
     synchronized List<String> order(int seconds, List<String> words) {
         try {

@@ -174,21 +174,33 @@ public final class Lab implements AutoCloseable {
 
     /** The same of a release. */
     public MqAdmin mqAdmin(Release release) {
-        return mqAdmin(release, home("mqadmin"));
+        if (!clientOptions.isEmpty() || !clientPrefix.isEmpty()) {
+            return ownTools(toolsProcess(release));
+        }
+        MqAdmin admin = IdleTools.borrow(release);
+        return keep(admin, admin::close);
     }
 
     /** The same, signing what it sends. */
     public MqAdmin mqAdmin(String accessKey, String secretKey) {
         Path home = home("mqadmin");
         writeConf(home, "tools.yml", "accessKey: " + accessKey + "\nsecretKey: " + secretKey + "\n");
-        return mqAdmin(Release.V5_5_0, home);
+        return ownTools(toolsProcess(Release.V5_5_0, home));
     }
 
-    private MqAdmin mqAdmin(Release release, Path home) {
+    private MqAdmin ownTools(ChildJvm child) {
+        MqAdmin admin = new MqAdmin(new AgentProcess(child), child::close);
+        return keep(admin, admin::close);
+    }
+
+    ChildJvm toolsProcess(Release release) {
+        return toolsProcess(release, home("mqadmin"));
+    }
+
+    private ChildJvm toolsProcess(Release release, Path home) {
         // The 4.x tools do not run without this file.
         writeConf(home, "logback_tools.xml", "<configuration/>");
-        MqAdmin admin = new MqAdmin(agent(release, List.of(), home, "io.pharos.interop.agent.AdminAgent", List.of()));
-        return keep(admin, admin::close);
+        return agent(release, List.of(), home, "io.pharos.interop.agent.AdminAgent", List.of());
     }
 
     private static void writeConf(Path home, String file, String text) {

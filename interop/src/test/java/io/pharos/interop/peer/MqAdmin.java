@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +18,13 @@ public final class MqAdmin implements AutoCloseable {
 
     private static @Nullable MqAdmin shared;
 
-    private final ChildJvm child;
     private final AgentProcess agent;
+    private final Runnable ending;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    MqAdmin(ChildJvm child) {
-        this.child = child;
-        this.agent = new AgentProcess(child);
+    MqAdmin(AgentProcess agent, Runnable ending) {
+        this.agent = agent;
+        this.ending = ending;
     }
 
     /**
@@ -30,8 +32,8 @@ public final class MqAdmin implements AutoCloseable {
      * Some other sub-commands keep their connection to the first name server, and need {@link Lab#mqAdmin()}.
      */
     public static synchronized MqAdmin shared() {
-        if (shared == null || !shared.child.isAlive()) {
-            shared = new Lab("shared-" + ProcessHandle.current().pid()).mqAdmin();
+        if (shared == null || !shared.agent.child().isAlive()) {
+            shared = IdleTools.borrow(Release.V5_5_0);
         }
         return shared;
     }
@@ -110,6 +112,8 @@ public final class MqAdmin implements AutoCloseable {
 
     @Override
     public void close() {
-        child.close();
+        if (isClosed.compareAndSet(false, true)) {
+            ending.run();
+        }
     }
 }
