@@ -174,8 +174,7 @@ class NoSpaceLeftTest {
 
         assertThat(received.stream().map(line -> line.substring(0, line.indexOf('|'))))
                 .hasSize(2 * BODIES.size())
-                .containsOnlyElementsOf(BODIES)
-                .containsAll(BODIES);
+                .hasSameElementsAs(BODIES);
     }
 
     @Test

@@ -844,7 +844,8 @@ class CatalogTest {
         ok("topic delete orders -y");
         awaitRefusedPull(slave, "orders has changed");
         b = startGroup("b");
-        await().ignoreExceptions().until(() -> status(slave).digest() == status(a).digest());
+        await().ignoreExceptions()
+                .until(() -> status(slave).digest() == status(a).digest());
         assertThat(slave.topics()).doesNotContainKey("orders");
     }
 

@@ -408,7 +408,9 @@ class OutageCommandsTest {
         for (Row row : Stream.concat(changes().stream(), removals().stream()).toList()) {
             Cli.Result result = cluster.run(row.command);
             String label = row.command + "\n" + result.all();
-            softly.assertThat(result.code()).as(label).isEqualTo(row.exits.charAt(Outage.BROKER_GROUP.ordinal()) - '0');
+            softly.assertThat(result.code())
+                    .as(label)
+                    .isEqualTo(row.exits.charAt(List.of(Outage.values()).indexOf(Outage.BROKER_GROUP)) - '0');
             if (row.exits.equals("00100")) {
                 softly.assertThat(label)
                         .contains(hasSlave ? "has no master, and catches up" : "is down, and catches up");
