@@ -115,7 +115,8 @@ final class ApacheApplications {
                 new DefaultMQPushConsumer(client.reading.group, signature(), new AllocateMessageQueueAveragely());
         configure(client, consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-        if (client.reading.fails) {
+        // An orderly consumer retries by itself, so the group's limit cannot reach it.
+        if (client.reading.fails && client.reading.isOrdered) {
             consumer.setMaxReconsumeTimes(Subscription.MAX_RETRIES);
         }
         consumer.subscribe(client.reading.topic, "*");

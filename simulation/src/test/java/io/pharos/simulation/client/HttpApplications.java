@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Applications that use the HTTP API as its guide says. */
 final class HttpApplications {
     private static final int WORKERS = 2;
-    private static final int RETRY_SECONDS = 3;
+    private static final int RETRY_SECONDS = 10;
 
     private HttpApplications() {}
 

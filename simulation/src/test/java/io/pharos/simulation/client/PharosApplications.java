@@ -189,10 +189,9 @@ final class PharosApplications {
     }
 
     private static ConsumerBuilder consumer(Client client) {
-        ConsumerBuilder builder = client.connect()
+        return client.connect()
                 .consumer(client.reading.group)
                 .subscribe(client.reading.topic)
                 .startFrom(StartPosition.EARLIEST);
-        return client.reading.fails ? builder.maxRetries(Subscription.MAX_RETRIES) : builder;
     }
 }

@@ -14,6 +14,16 @@ public record Subscription(String group, String topic, Way way, boolean isOrdere
 
     public static final int INVISIBLE_SECONDS = 30;
 
+    /** The options of a group that fails. Retries that hold up a whole queue come sooner. */
+    public static String policyOptions(Way way, boolean isOrdered) {
+        return " --max-retries %d --backoff %ds,%ds"
+                .formatted(MAX_RETRIES, backoffSeconds(way, isOrdered, 1), backoffSeconds(way, isOrdered, 2));
+    }
+
+    public static int backoffSeconds(Way way, boolean isOrdered, int failures) {
+        return isOrdered && !way.pops() ? 1 : 5 * failures;
+    }
+
     /** A client, and how it tells the broker what it has finished. */
     public enum Way {
         PULL,

@@ -96,6 +96,13 @@ public final class AccessRule {
         if (history.hadOutage(from, admission.time(), outage -> goesUnnoticed(outage, admission))) {
             return Excuse.BROKER_CUT_OFF;
         }
+        if (admission.revocation().is("topic delete")
+                && history.commands("broker remove")
+                        .anyMatch(removal -> removal.start() >= admission.revocation().end()
+                                && removal.start() < admission.time()
+                                && !removal.is("broker remove " + admission.group()))) {
+            return Excuse.TOPIC_KEPT;
+        }
         return conditions.isAloneWith(admission.group(), admission.revocation(), from, admission.time())
                 ? Excuse.BROKER_UNINFORMED
                 : null;
@@ -134,6 +141,6 @@ public final class AccessRule {
                         .anyMatch(deletion -> deletion.hasSucceeded()
                                 && send.end() < deletion.start()
                                 && deletion.end() < reading.start()
-                                && excuses.isMissing(wasKept(send, deletion) ? Excuse.MESSAGES_KEPT : null));
+                                && excuses.isMissing(wasKept(send, deletion) ? Excuse.TOPIC_KEPT : null));
     }
 }

@@ -72,6 +72,12 @@ public final class CommandRule {
         if (history.hadOutage(from, to, outage -> isSilent(outage) && outage.start() > from - EXPIRY_SECONDS)) {
             return Excuse.FAULT_IS_RECENT;
         }
+        if (history.commands(command.line)
+                .anyMatch(first -> first.end() < from
+                        && !first.hasSucceeded()
+                        && conditions.hasLostAllNameServers(first.start(), from))) {
+            return Excuse.NAME_SERVERS_DOWN;
+        }
         if (conditions.groups().noneMatch(group -> conditions.serves(group, from, to))) {
             return Excuse.GROUP_DOWN;
         }

@@ -63,6 +63,16 @@ public final class Conditions {
         return 2 * down >= nameServers ? Excuse.NAME_SERVERS_DOWN : null;
     }
 
+    /** The name servers note an unfinished command in their files. */
+    boolean hasLostAllNameServers(double from, double to) {
+        return history.outages.stream()
+                        .filter(outage -> outage.group == null && outage.kind == Verb.WIPE && outage.overlaps(from, to))
+                        .map(outage -> outage.server)
+                        .distinct()
+                        .count()
+                == nameServers;
+    }
+
     List<Outage> outagesOf(String group, double from, double to) {
         return history.outages.stream()
                 .filter(outage -> group.equals(outage.group) && outage.kind != Verb.COPY && outage.overlaps(from, to))

@@ -47,8 +47,8 @@ public enum Excuse {
     BROKER_UNINFORMED(Row.UNINFORMED_BROKER),
     /** The broker's own links were cut or slow, or it was frozen too briefly to notice. */
     BROKER_CUT_OFF(Row.UNINFORMED_BROKER),
-    /** The operator has kept a deleted topic's messages, or has removed the broker group that knew of the deletion. */
-    MESSAGES_KEPT(Row.DELETED_TOPIC),
+    /** The operator has kept a deleted topic, or has removed the broker group that knew of the deletion. */
+    TOPIC_KEPT(Row.DELETED_TOPIC),
 
     /** Most name servers had a fault. */
     NAME_SERVERS_DOWN(Row.NAME_SERVER_DOWN),

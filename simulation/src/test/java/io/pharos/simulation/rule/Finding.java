@@ -19,6 +19,7 @@ public record Finding(Kind kind, String subject, String detail) {
         STORED_TWICE(Row.RESEND, Row.TRANSACTION),
         REPEATED(Row.CONSUMER_FAILURE, Row.REBALANCE, Row.LOST_COMMIT, Row.OFFSET_FLUSH, Row.REWIND),
         WRONG_ATTEMPTS(Row.RETRY),
+        EARLY_RETRY(Row.RETRY),
         OUT_OF_ORDER(
                 Row.STEADY, Row.PHAROS_COMMAND, Row.OTHER_CHANGE, Row.KEYS_IN_OUTAGE, Row.NO_SLOTS, Row.DEAD_LETTER),
         WRONG_ANNOUNCEMENT(Row.PHAROS_COMMAND),

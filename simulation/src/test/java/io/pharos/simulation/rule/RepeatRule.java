@@ -1,5 +1,7 @@
 package io.pharos.simulation.rule;
 
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.MemberEvent;
@@ -13,7 +15,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Each repeat has one of the causes of the guarantees, and a message that fails gets exactly its attempts. */
+/** Each repeat has one of the causes of the guarantees, and a message that fails gets exactly the attempts and delays of its group's policy. */
 public final class RepeatRule {
     /** A pop consumer acknowledges at once, and the broker shares that with its slaves and its disk. */
     private static final double ACK_SECONDS = 3;
@@ -39,7 +41,7 @@ public final class RepeatRule {
                         .filter(send -> send.copies.size() > 1 && excuses.isMissing(excuseForCopies(send)))
                         .map(send ->
                                 Finding.of(Finding.Kind.STORED_TWICE, send.program(), "%s: %s", send, send.copies)),
-                history.readings.stream().flatMap(reading -> Stream.concat(repeats(reading), earlyLetters(reading))));
+                history.readings.stream().flatMap(reading -> Stream.of(repeats(reading), earlyRetries(reading), earlyLetters(reading)).flatMap(Function.identity())));
     }
 
     private Excuse excuseForCopies(Send send) {
@@ -191,6 +193,25 @@ public final class RepeatRule {
                 && (hasLostRoute
                         || reading.hadMemberEvent(since, committed, any -> true)
                         || (hasOtherQueues && reading.hasSeveralMembers(since, committed)));
+    }
+
+    private Stream<Finding> earlyRetries(Reading reading) {
+        return reading.deliveries.keySet().stream()
+                .filter(send -> !isRepeated(reading, send) && isRetriedEarly(reading, send))
+                .filter(send -> excuses.isMissing(excuseForRepeat(reading, send)))
+                .map(send -> Finding.of(
+                        Finding.Kind.EARLY_RETRY,
+                        reading.group,
+                        "%s was delivered at %s",
+                        send,
+                        reading.deliveriesOf(send)));
+    }
+
+    private static boolean isRetriedEarly(Reading reading, Send send) {
+        List<Delivery> all = reading.deliveriesOf(send);
+        return IntStream.range(1, all.size())
+                .anyMatch(failures -> all.get(failures).start() - all.get(failures - 1).end()
+                        < 0.9 * Subscription.backoffSeconds(reading.way, reading.isOrdered, failures));
     }
 
     private Stream<Finding> earlyLetters(Reading reading) {
