@@ -223,8 +223,8 @@ public final class ApacheRetries implements ApacheDestination {
     }
 
     /** Gives each popped message that Apache RocketMQ has left unacknowledged a retry at the end of its invisible time. */
-    public void takeOver() throws IOException {
-        ApachePops pops = new ApachePops(store);
+    public void takeOver(long timerSlotMillis) throws IOException {
+        ApachePops pops = new ApachePops(store, timerSlotMillis);
         List<CompletableFuture<?>> copies = new ArrayList<>();
         for (ApachePops.Pop pop : pops.all()) {
             if (groups.contains(pop.group()) && sources.topics().find(pop.topic()) != null) {

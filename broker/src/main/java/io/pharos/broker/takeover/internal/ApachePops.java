@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  */
 public final class ApachePops {
     private final MessageStore store;
+    private final long slotMillis;
     private final Map<String, Delivery> deliveries = new LinkedHashMap<>();
 
     /**
@@ -30,8 +31,9 @@ public final class ApachePops {
 
     private record Delivery(MessageRecord checkpoint, PopRecord content, long offset) {}
 
-    /** Reads them. */
-    public ApachePops(MessageStore store) throws IOException {
+    /** Reads them. See {@link ApacheTimers#slotMillis}. */
+    public ApachePops(MessageStore store, long slotMillis) throws IOException {
+        this.slotMillis = slotMillis;
         this.store = store;
         scan(record -> {
             if (PopRecord.isCheckpoint(record)) {
@@ -49,7 +51,7 @@ public final class ApachePops {
     }
 
     private void scan(Consumer<MessageRecord> visitor) throws IOException {
-        ApacheTimers.replay(store, timer -> {
+        ApacheTimers.replay(store, slotMillis, timer -> {
             if (ApacheTimers.isPop(timer)) {
                 visitor.accept(timer);
             }

@@ -1,14 +1,19 @@
 package io.pharos.broker.takeover.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pharos.base.FileOps;
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.server.config.ConfigKey;
+import io.pharos.server.config.Settings;
 import io.pharos.store.MessageStore;
 import io.pharos.store.internal.OfflineStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +39,10 @@ public final class ApacheTimers {
 
     private final Path root;
     private final boolean hasCheckpoint;
+
+    /** The start of the first slot that has not been read. */
     private final long readMillis;
+
     private final long enqueued;
 
     /** Receives the position of a record; returns whether the scan continues. */
@@ -43,12 +51,31 @@ public final class ApacheTimers {
         boolean visit(long physicalOffset, int size) throws IOException;
     }
 
-    ApacheTimers(Path root) throws IOException {
+    ApacheTimers(Path root, long slotMillis) throws IOException {
         this.root = root;
         ByteBuffer checkpoint = new ApacheTables(root.resolve("config")).read(CHECKPOINT);
         hasCheckpoint = checkpoint.remaining() >= QUEUE_OFFSET_AT + Long.BYTES;
-        readMillis = hasCheckpoint ? checkpoint.getLong(0) : 0;
+        // Apache RocketMQ adds whole slots to the time that it has found, and Pharos 1.4.0 has written one inside a
+        // slot.
+        readMillis = hasCheckpoint ? checkpoint.getLong(0) / slotMillis * slotMillis : 0;
         enqueued = hasCheckpoint ? checkpoint.getLong(QUEUE_OFFSET_AT) : 0;
+    }
+
+    /** The length of a slot of Apache RocketMQ's timer wheel under these settings. */
+    public static long slotMillis(Settings config) {
+        return positive(config, "timerPrecisionMs");
+    }
+
+    /** Apache RocketMQ keeps a timer's message in the commit log, and stores it anew this often. */
+    public static Duration rollWindow(Settings config) {
+        return Duration.ofMillis(slotMillis(config) * positive(config, "timerRollWindowSlot"));
+    }
+
+    /** Apache RocketMQ keeps the default of a key whose value is no number. */
+    private static long positive(Settings config, String name) {
+        ConfigKey<?> key = requireNonNull(config.catalog().find(name));
+        String value = String.valueOf(config.get(key));
+        return Long.parseLong(value.matches("0*[1-9][0-9]{0,8}") ? value : String.valueOf(key.defaultValue()));
     }
 
     /** The offset in the timer topic from which messages have not entered the timer log. */
@@ -66,8 +93,8 @@ public final class ApacheTimers {
     }
 
     /** Visits the pending timers, and then the pending recalls. A record may be visited twice. */
-    public static void replay(MessageStore store, Consumer<MessageRecord> visitor) throws IOException {
-        ApacheTimers files = new ApacheTimers(store.settings().root());
+    public static void replay(MessageStore store, long slotMillis, Consumer<MessageRecord> visitor) throws IOException {
+        ApacheTimers files = new ApacheTimers(store.settings().root(), slotMillis);
         for (boolean recalls : List.of(false, true)) {
             Consumer<MessageRecord> selected = record -> {
                 if (record.topic().equals(TimerFormat.APACHE_TOPIC)
@@ -114,9 +141,9 @@ public final class ApacheTimers {
     }
 
     /** A checkpoint cannot leave out single timers, so those of pop messages get a position after it. */
-    private static void appendPopsAgain(MessageStore store) throws IOException {
+    private static void appendPopsAgain(MessageStore store, long slotMillis) throws IOException {
         SortedMap<Long, MessageRecord> pops = new TreeMap<>();
-        replay(store, record -> {
+        replay(store, slotMillis, record -> {
             if (isPop(record)) {
                 pops.put(record.physicalOffset(), record.copy());
             }
@@ -130,27 +157,32 @@ public final class ApacheTimers {
      * Records that Apache RocketMQ's timers are finished, so that it does not deliver them again. Only the pop messages
      * that a forced takeover has left to it stay pending.
      */
-    public static void retire(MessageStore store, long nowMillis) throws IOException {
+    public static void retire(MessageStore store, long slotMillis, long nowMillis) throws IOException {
         Path root = store.settings().root();
         long end = store.maxOffset(TimerFormat.APACHE_TOPIC, 0);
         if (end == 0) {
             return;
         }
         // A slave's copy has no checkpoint, and a migration has waited for its pop messages or given them up.
-        if (new ApacheTimers(root).hasCheckpoint) {
+        if (new ApacheTimers(root, slotMillis).hasCheckpoint) {
             Pending pending = new Pending();
-            replay(store, pending::add);
+            replay(store, slotMillis, pending::add);
             if (pending.hasPops && !pending.hasOthers) {
                 return;
             }
             if (!pending.unacknowledged.isEmpty()) {
-                appendPopsAgain(store);
+                appendPopsAgain(store, slotMillis);
             }
         }
         // The deliveries must be durable first.
         store.log().flush();
         FileOps files = FileOps.system();
-        files.delete(root.resolve("timerwheel"));
+        for (Path file : files.list(root)) {
+            // With timerWheelSnapshotFlush, the name ends in a number.
+            if (file.getFileName().toString().matches("timerwheel(\\.\\d+)?")) {
+                files.delete(file);
+            }
+        }
         for (Path segment : files.list(root.resolve("timerlog"))) {
             files.delete(segment);
         }
@@ -161,7 +193,7 @@ public final class ApacheTimers {
         files.writeAndSync(
                 next,
                 ByteBuffer.allocate(CHECKPOINT_BYTES)
-                        .putLong(nowMillis)
+                        .putLong(nowMillis / slotMillis * slotMillis)
                         .putLong(0)
                         .putLong(end)
                         .putLong(end)

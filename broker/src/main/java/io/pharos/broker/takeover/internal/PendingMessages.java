@@ -36,8 +36,8 @@ final class PendingMessages {
         this.findings = findings;
     }
 
-    void count() throws IOException {
-        scanTimers();
+    void count(long timerSlotMillis) throws IOException {
+        scanTimers(new ApacheTimers(store.root(), timerSlotMillis));
         for (String topic : store.topics(PopRecord.REVIVE_PREFIX)) {
             Map<Integer, Long> revived = tables.offsets(topic, PopRecord.REVIVE_GROUP);
             store.scan(topic, queueId -> revived.getOrDefault(queueId, -1L) + 1, this::visitPop);
@@ -57,8 +57,7 @@ final class PendingMessages {
     }
 
     /** Pop checkpoints wait in timers before they reach the revive topic. */
-    private void scanTimers() throws IOException {
-        ApacheTimers timers = new ApacheTimers(store.root());
+    private void scanTimers(ApacheTimers timers) throws IOException {
         store.scan(TimerFormat.APACHE_TOPIC, queueId -> timers.enqueued(), this::visitTimer);
         timers.scanLog((physicalOffset, size) -> {
             MessageRecord timer = store.recordAt(physicalOffset, size);

@@ -24,7 +24,8 @@ public final class TakeoverCheck {
      * @param importsPops whether the broker starts as the master, which takes over the unacknowledged pop messages
      * @throws IOException with the findings and their remedies; the store is unchanged
      */
-    public static void run(Path root, Path commitLog, boolean forced, boolean importsPops) throws IOException {
+    public static void run(Path root, Path commitLog, long timerSlotMillis, boolean forced, boolean importsPops)
+            throws IOException {
         Findings findings = new Findings();
         try {
             ApacheTables tables = new ApacheTables(root.resolve("config"));
@@ -33,7 +34,7 @@ public final class TakeoverCheck {
             findLiteTopics(store, tables, findings);
             findRocksDbState(root, findings);
             if (!importsPops) {
-                new PendingMessages(store, tables, findings).count();
+                new PendingMessages(store, tables, findings).count(timerSlotMillis);
             }
         } catch (IOException | RequestFailed unreadable) {
             findings.add(Findings.Kind.UNCHECKED, String.valueOf(unreadable.getMessage()));

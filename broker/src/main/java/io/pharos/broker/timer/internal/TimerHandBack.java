@@ -22,17 +22,13 @@ import java.util.Map;
  * Stores the pending timers in Apache RocketMQ's timer topic, which Pharos reads too. Nothing else may deliver or append meanwhile. A
  * crash can duplicate one page of timers, and loses none. Source of the form: its {@code HookUtils} and {@code TimerMessageStore}.
  */
-public record TimerHandBack(MessageStore store, StateWriter state, TimerTable table, Timers timers) {
+public record TimerHandBack(MessageStore store, StateWriter state, TimerTable table, Timers timers, long slotMillis) {
     private static final String ROLL_TIMES = "TIMER_ROLL_TIMES";
-    private static final long SLOT_MILLIS = 1_000;
-
-    /** Apache RocketMQ keeps a timer's message in the commit log, and stores it anew this often. Source: {@code timerRollWindowSlot}. */
-    private static final Duration ROLL_WINDOW = Duration.ofDays(2);
 
     /** Whether this retention would delete a pending timer's message at Apache RocketMQ. May read from disk. */
-    public boolean losesTimers(Duration retention, long nowMillis) {
+    public boolean losesTimers(Duration retention, Duration rollWindow, long nowMillis) {
         try {
-            return retention.compareTo(ROLL_WINDOW) < 0
+            return retention.compareTo(rollWindow) < 0
                     && !table.listWithClaimed(new TimerKey(nowMillis + retention.toMillis(), 0))
                             .isEmpty();
         } catch (IOException unreadable) {
@@ -66,16 +62,16 @@ public record TimerHandBack(MessageStore store, StateWriter state, TimerTable ta
         return record.topic().equals(TimerFormat.APACHE_TOPIC);
     }
 
-    private static Message copyOf(MessageRecord record, ApacheDestination destination) {
+    private Message copyOf(MessageRecord record, ApacheDestination destination) {
         Map<String, String> properties = Parking.properties(record);
         if (isApaches(record)) {
             // The table takes a rolled timer for the one that it has.
             properties.putIfAbsent(ROLL_TIMES, "1");
         } else {
             properties.remove(ROLL_TIMES);
-            // Apache RocketMQ delivers a slot when its second has passed.
+            // Apache RocketMQ delivers a slot when it has passed.
             long due = Parking.number(properties.get(MessageProperties.TIMER_DUE), 0);
-            properties.put(MessageProperties.TIMER_DUE, Long.toString(due / SLOT_MILLIS * SLOT_MILLIS));
+            properties.put(MessageProperties.TIMER_DUE, Long.toString(due / slotMillis * slotMillis));
             String topic = TimedMessages.property(record, MessageProperties.REAL_TOPIC);
             String target = destination.of(topic, record);
             if (!target.equals(topic)) {

@@ -12,6 +12,7 @@ import io.pharos.store.ReadLimits;
 import io.pharos.store.StoreSettings;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Apache RocketMQ finds pending in a store whose timers Pharos has delivered. */
@@ -64,10 +66,10 @@ class ApacheTimersTest {
     }
 
     private List<String> pendingAfterStop() throws IOException {
-        ApacheTimers.retire(store, 1);
+        ApacheTimers.retire(store, 1_000, 1);
         List<String> bodies = new ArrayList<>();
         ApacheTimers.replay(
-                store, record -> bodies.add(UTF_8.decode(record.body()).toString()));
+                store, 1_000, record -> bodies.add(UTF_8.decode(record.body()).toString()));
         return bodies;
     }
 
@@ -80,6 +82,42 @@ class ApacheTimersTest {
         }
 
         assertThat(pendingAfterStop()).isEmpty();
+    }
+
+    /** Pharos 1.4.0 has left checkpoints inside a slot. */
+    @ParameterizedTest
+    @CsvSource({"1000, 5400, 5000 6000", "1000, 6000, 6000", "100, 5430, 6000", "100, 5030, 5000 6000"})
+    void timerIsPendingUntilItsSlotIsRead(long slotMillis, long readMillis, String pending) throws IOException {
+        ByteBuffer log = ByteBuffer.allocate(1_024);
+        for (long due : List.of(4_000L, 5_000L, 6_000L)) {
+            log.putInt(52)
+                    .putLong(-1)
+                    .putInt(1)
+                    .putLong(0)
+                    .putInt((int) due)
+                    .putLong(due)
+                    .putInt(1)
+                    .putInt(0)
+                    .putLong(0);
+        }
+        Files.write(Files.createDirectory(root.resolve("timerlog")).resolve("0".repeat(20)), log.array());
+        Files.write(
+                root.resolve("config/timercheck"),
+                ByteBuffer.allocate(4_096).putLong(readMillis).array());
+
+        List<String> found = new ArrayList<>();
+        new ApacheTimers(root, slotMillis).scanLog((due, size) -> found.add(Long.toString(due)));
+
+        assertThat(String.join(" ", found)).isEqualTo(pending);
+    }
+
+    @Test
+    void checkpointIsAtTheStartOfASlot() throws IOException {
+        ApacheTimers.retire(store, 200, 5_430);
+
+        assertThat(ByteBuffer.wrap(Files.readAllBytes(root.resolve("config/timercheck")))
+                        .getLong())
+                .isEqualTo(5_400);
     }
 
     @Test

@@ -19,10 +19,12 @@ import java.util.stream.Collectors;
 public final class RetriesFeature implements Feature {
     private final RetryMover mover;
     private final ApacheRetries apache;
+    private final long apacheSlotMillis;
 
     public RetriesFeature(
             RetryMover.Sources sources, StorageFeature storage, GroupQueues queues, Groups groups, Timers timers) {
         apache = new ApacheRetries(sources, groups, timers);
+        apacheSlotMillis = storage.apacheTimerSlotMillis();
         mover = new RetryMover(sources, storage.scheduler());
         queues.onRetriesRead(mover::pulling);
     }
@@ -55,6 +57,6 @@ public final class RetriesFeature implements Feature {
                                 apache.groupsWithUnreadableRetries(),
                                 ", which no pop would read; let their consumers finish them"))
                 .handingOver(apache::handOver)
-                .takingOver(apache::takeOver));
+                .takingOver(() -> apache.takeOver(apacheSlotMillis)));
     }
 }

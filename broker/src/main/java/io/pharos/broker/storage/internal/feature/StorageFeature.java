@@ -21,6 +21,7 @@ import io.pharos.broker.schedule.internal.WorkLoop;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.state.internal.StateLog;
 import io.pharos.broker.storage.internal.StoreRestore;
+import io.pharos.broker.takeover.internal.ApacheTimers;
 import io.pharos.broker.takeover.internal.LastServer;
 import io.pharos.broker.takeover.internal.TakeoverCheck;
 import io.pharos.protocol.frame.Reply;
@@ -88,6 +89,7 @@ public final class StorageFeature implements Feature {
         TakeoverCheck.run(
                 start.place(BrokerKeys.STORE_PATH_ROOT_DIR),
                 start.place(BrokerKeys.STORE_PATH_COMMIT_LOG),
+                ApacheTimers.slotMillis(start),
                 start.get(BrokerKeys.FORCE_STORE_TAKEOVER),
                 !start.get(ReplicationKeys.CONTROLLER_MODE)
                         && !start.get(BrokerKeys.BROKER_ROLE).equals("SLAVE"));
@@ -232,6 +234,11 @@ public final class StorageFeature implements Feature {
     public List<String> failingJobs() {
         return Stream.concat(store.failingJobs().stream(), scheduler.failingJobs().stream())
                 .toList();
+    }
+
+    /** The length of a slot in Apache RocketMQ's timer files of this store. */
+    public long apacheTimerSlotMillis() {
+        return ApacheTimers.slotMillis(config.get());
     }
 
     /** Whether Apache RocketMQ had the store before this start. */

@@ -79,7 +79,7 @@ public final class TimersFeature implements Feature {
         pending = new TimerTable(
                 store.settings().root().resolve("timers"),
                 merging,
-                visitor -> ApacheTimers.replay(store, visitor),
+                visitor -> ApacheTimers.replay(store, storage.apacheTimerSlotMillis(), visitor),
                 logLimiter);
         timers = new Timers(pending, parking, storage.state(), () -> settings, lookups, clock);
         delivery = new TimerDelivery(pending, parking, storage.state(), () -> settings, metrics::delivered, logLimiter);
@@ -139,7 +139,9 @@ public final class TimersFeature implements Feature {
     }
 
     private void declareWayBack(Contributions broker) {
-        TimerHandBack handBack = new TimerHandBack(storage.store(), storage.state(), pending, timers);
+        TimerHandBack handBack =
+                new TimerHandBack(storage.store(), storage.state(), pending, timers, storage.apacheTimerSlotMillis());
+        Duration rollWindow = ApacheTimers.rollWindow(config.get());
         broker.extensionPoint(destinations);
         broker.wayBack(pending.wayBack()
                 .checking(
@@ -154,13 +156,14 @@ public final class TimersFeature implements Feature {
                                 : List.of("the timed messages; set timerWheelEnable=true"))
                 .checking(
                         GetWayBack.Kind.LOSS,
-                        () -> handBack.losesTimers(config.live().retention().keep(), clock.wallMillis())
+                        () -> handBack.losesTimers(config.live().retention().keep(), rollWindow, clock.wallMillis())
                                 ? List.of("the timed messages that are due later than fileReservedTime from now;"
-                                        + " set it to 48 or more")
+                                        + " set it to "
+                                        + (rollWindow.minusMillis(1).toHours() + 1) + " or more")
                                 : List.of())
                 .naming(() -> pending.countByTopic().keySet())
                 .handingOver(() -> {
-                    ApacheTimers.retire(storage.store(), clock.wallMillis());
+                    ApacheTimers.retire(storage.store(), storage.apacheTimerSlotMillis(), clock.wallMillis());
                     handBack.run(destinations.orElse((topic, record) -> topic));
                 }));
         broker.onRecover(() -> {
@@ -176,7 +179,7 @@ public final class TimersFeature implements Feature {
         if (storage.role().isMaster()) {
             storage.storeFinalProgress("timers", () -> {
                 if (pending.size() == 0) {
-                    ApacheTimers.retire(storage.store(), clock.wallMillis());
+                    ApacheTimers.retire(storage.store(), storage.apacheTimerSlotMillis(), clock.wallMillis());
                 }
             });
         }
