@@ -216,7 +216,10 @@ public record BrokerUsers(AdminClient client, String address) {
     /** Gives an existing user this password, type, status and entries. Repeatable, but not atomic. */
     public void replace(UserDetails details) {
         client.call(address, UserRequest.of(UserRequest.Kind.UPDATE, details.user()));
-        client.call(address, new DeleteAcl(details.name(), AclEntry.Policy.CUSTOM, null));
+        // Apache RocketMQ refuses to delete the entries of a user that has none.
+        if (!entries(details.name()).isEmpty()) {
+            client.call(address, new DeleteAcl(details.name(), AclEntry.Policy.CUSTOM, null));
+        }
         List<AclEntry> entries =
                 details.entries().stream().filter(AclEntry::isEffective).toList();
         if (!entries.isEmpty()) {

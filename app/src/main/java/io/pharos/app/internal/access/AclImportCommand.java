@@ -3,7 +3,6 @@ package io.pharos.app.internal.access;
 import io.pharos.admin.internal.access.AccessAdmin;
 import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.access.UserReplacement;
-import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.ScopeOptions;
@@ -13,8 +12,8 @@ import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.UserDetails;
 import io.pharos.protocol.route.Names;
+import io.pharos.server.internal.TextFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +44,9 @@ final class AclImportCommand extends ClientCommand {
             description = "A broker with ACL 2.0. --credentials must be a super user there too.")
     private @Nullable String source;
 
-    @Option(names = "--dry-run", description = "Shows the users and their entries, and creates nothing.")
+    @Option(
+            names = "--dry-run",
+            description = "Shows the users, their entries and what --replace would delete. Changes nothing.")
     private boolean dryRun;
 
     @Option(
@@ -72,26 +73,39 @@ final class AclImportCommand extends ClientCommand {
                             ? "the files have no accounts"
                             : source + " has no users; for ACL 1.0, import its plain_acl.yml");
         }
-        if (!dryRun) {
-            Credential signer = connection().credential();
-            return output().outcomes(
-                            replace
-                                    ? new UserReplacement(admin(), users, signer == null ? "" : signer.accessKey())
-                                            .run(scope.get())
-                                    : new AccessAdmin(admin()).addAll(scope.get(), users, source != null));
+        if (!replace) {
+            return dryRun
+                    ? preview(users, new Partial<>(List.of(), List.of()))
+                    : output().outcomes(new AccessAdmin(admin()).addAll(scope.get(), users, source != null));
         }
+        Credential signer = connection().credential();
+        UserReplacement replacement = new UserReplacement(admin(), users, signer == null ? "" : signer.accessKey());
+        return dryRun
+                ? preview(users, replacement.removals(scope.get()))
+                : output().outcomes(replacement.run(scope.get()));
+    }
+
+    private int preview(List<UserDetails> users, Partial<List<UserReplacement.Removal>> removals) {
         Map<String, List<String>> rights = new TreeMap<>();
         users.forEach(user -> rights.put(
                 user.name(),
                 user.user().isSuper()
                         ? List.of("super user")
                         : user.entries().stream().map(AclEntry::toString).toList()));
-        return output().report("users", new Partial<>(rights, List.of()), all -> {
+        if (output().isJson()) {
+            Map<String, Object> result = new TreeMap<>(Map.of("users", rights, "failures", removals.failures()));
+            if (replace) {
+                result.put("removals", removals.value());
+            }
+            output().json(result);
+        } else {
             Table table = new Table("USER", "RIGHTS");
-            all.forEach((name, entries) ->
+            rights.forEach((name, entries) ->
                     (entries.isEmpty() ? List.of("none") : entries).forEach(entry -> table.row(name, entry)));
             output().table(table);
-        });
+            removals.value().forEach(removal -> output().line(removal.describe()));
+        }
+        return output().missing(removals.failures());
     }
 
     private List<UserDetails> readBroker(String address) {
@@ -103,10 +117,13 @@ final class AclImportCommand extends ClientCommand {
     }
 
     private List<UserDetails> readFiles() throws IOException {
-        if (files.size() == 1 && Files.isRegularFile(files.get(0))) {
-            byte[] content = Files.readAllBytes(files.get(0));
-            if (content.length > 0 && content[0] == '[') {
-                return AdminClient.decode(files.get(0).toString(), ByteBuffer.wrap(content), UserDetails::decodeAll);
+        for (Path file : files) {
+            String text = Files.isRegularFile(file) ? TextFiles.read(file) : "";
+            if (ExportedUsers.matches(text)) {
+                if (files.size() > 1) {
+                    throw usage(file + " is an export; import it alone");
+                }
+                return ExportedUsers.parse(file, text);
             }
         }
         PlainAcl acl = PlainAcl.read(files);

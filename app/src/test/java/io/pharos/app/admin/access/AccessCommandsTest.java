@@ -13,6 +13,7 @@ import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -396,6 +397,48 @@ class AccessCommandsTest {
                 .contains("Topic:kept", "Topic:planned")
                 .doesNotContain("orders", "workers");
         assertThat(admin("quota list")).doesNotContain("orders");
+    }
+
+    @Test
+    void editedExportIsCheckedWholeBeforeAnythingIsWritten() throws Exception {
+        secure("a");
+        privateFile("servers.json", "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"s\"}]}");
+        List.of("user create shop", "acl grant shop Pub Topic:orders --from 10.0.0.0/8", "user update shop --disable")
+                .forEach(this::admin);
+        Path file = directory.resolve("users.json");
+        cluster.ok("acl export " + file + " --broker a" + as("servers"));
+        String exported = "[{\"username\": \"new\", \"password\": \"hidden\"},\n"
+                + Files.readString(file).substring(1);
+        List.of("user create later", "acl grant shop Sub Group:billing").forEach(this::admin);
+        String before = admin("acl list") + admin("user list");
+        String command = "acl import " + file + " --replace --broker a";
+
+        for (List<String> edit : List.of(
+                List.of("sourceIps", "sourceIp", "unknown member [sourceIp]; did you mean sourceIps?"),
+                List.of("userStatus", "status", "unknown member [status]"),
+                List.of("\"disable\"", "[\"disable\"]", "a single value"),
+                List.of("10.0.0.0/8", "10.0.0/99", "sourceIps"),
+                List.of("\"Pub\"", "\"Publish\"", "unknown action"),
+                List.of("\"shop\"", "\"new\"", "user new appears twice"),
+                List.of("\"decision\"", "\"decision\":\"Deny\",\"decision\"", "decision appears twice"),
+                List.of("\"admin-secret\"", "\"\"", "needs a password"),
+                List.of("\"admin-secret\"", "hidden", "JSON syntax error"))) {
+            Files.writeString(file, exported.replace(edit.get(0), edit.get(1)));
+            assertThat(cluster.fails(command + as("admin")))
+                    .contains("line 2", edit.get(2))
+                    .doesNotContain("hidden");
+        }
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            Files.writeString(file, "\uFEFF\r\n" + exported.replace("\n", "\r\n"), charset);
+            assertThat(admin(command + " --dry-run"))
+                    .contains(
+                            "a would delete user later", "a would delete the entry Allow Sub on Group:billing of shop")
+                    .doesNotContain("delete user admin", "entry Allow Pub");
+        }
+        assertThat(admin("acl list") + admin("user list")).isEqualTo(before);
+
+        assertThat(admin(command)).contains("removed later");
+        assertThat(admin("acl list shop")).contains("10.0.0.0/8").doesNotContain("billing");
     }
 
     @Test

@@ -214,7 +214,7 @@ final class UserChanges {
         }
     }
 
-    private static byte[] checkedRecord(StoredUser user) {
+    static byte[] checkedRecord(StoredUser user) {
         String name = user.name();
         if (name.isBlank() || name.length() > MAX_NAME_CHARS || name.chars().anyMatch(Character::isISOControl)) {
             throw invalid("a user name has 1 to " + MAX_NAME_CHARS + " characters, and no control characters");
