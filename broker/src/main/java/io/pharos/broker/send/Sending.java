@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class Sending {
     private final HostShares newTopics;
     private final SendStages stages;
     private final InflatedSends inflated;
+    private final Consumer<String> onSend;
 
     /** The prefixes of the property names for which a message of a batch is decoded; null before the first batch. */
     private volatile @Nullable List<String> specialProperties;
@@ -98,7 +100,8 @@ public final class Sending {
                 retrying,
                 settings,
                 dependencies,
-                new SendPath(new InflatedSends(Runtime.getRuntime().maxMemory(), DEFAULT_FRAME_BYTES), stages));
+                new SendPath(
+                        new InflatedSends(Runtime.getRuntime().maxMemory(), DEFAULT_FRAME_BYTES), stages, topic -> {}));
     }
 
     /** Creates the service with the stages and the limits of a broker. Not part of the public API. */
@@ -112,6 +115,7 @@ public final class Sending {
             SendPath path) {
         stages = path.stages();
         inflated = path.inflated();
+        onSend = path.onSend();
         this.store = store;
         this.topics = topics;
         this.writability = writability;
@@ -166,6 +170,7 @@ public final class Sending {
     public CompletionStage<Reply> send(SendMessage received, Exchange exchange) {
         String peer = exchange.connection().peer();
         TopicConfig topic = topicOf(received, exchange.connection().host());
+        onSend.accept(topic.name());
         writability.check(topic);
         int queue = queueOf(received, topic, peer);
         int length = received.body().remaining();

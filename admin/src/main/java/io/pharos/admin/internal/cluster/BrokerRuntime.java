@@ -2,6 +2,7 @@ package io.pharos.admin.internal.cluster;
 
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.replication.LateSends;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +51,13 @@ public record BrokerRuntime(KeyValues stats) {
     /** How long a read-only Pharos broker still accepts producers. */
     public Duration graceLeft() {
         return Duration.ofMillis(stats.number(RuntimeKeys.PERMISSION_GRACE_MILLIS_LEFT));
+    }
+
+    /** Empty unless a read-only broker has got sends. Apache RocketMQ and Pharos 1.4.0 report none. */
+    public List<LateSends.Topic> lateSends() {
+        return stats.has(RuntimeKeys.LATE_SENDS)
+                ? stats.get(RuntimeKeys.LATE_SENDS, LateSends::decode).topics()
+                : List.of();
     }
 
     /** The keys that its group has changed at run time. Apache RocketMQ and Pharos before 1.2 report none. */

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.GroupNotes;
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.drain.Blocker.Kind;
@@ -369,6 +370,10 @@ public final class Drain {
                 .forEach(address -> blockers.add(
                         Blocker.of(Kind.WRITABLE, "name server " + address, 0, "routes producers to the broker")));
         if (snapshot.runtime().rejectsProducers()) {
+            snapshot.runtime().lateSends().stream()
+                    .filter(sends -> ResourceNames.isUserTopic(sends.name(), broker.ref())
+                            && !options.ignoredTopics().contains(sends.name()))
+                    .forEach(sends -> producers.stillSending(sends).ifPresent(blockers::add));
             return blockers;
         }
         blockers.addAll(producers.lateProducers());

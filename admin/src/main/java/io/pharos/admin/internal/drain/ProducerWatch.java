@@ -2,6 +2,7 @@ package io.pharos.admin.internal.drain;
 
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.base.Clock;
+import io.pharos.protocol.internal.replication.LateSends;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when producers have left a broker that cannot reject them: its routes must have been read-only, and no
+ * Decides when producers have left a broker. If it cannot reject them, its routes must have been read-only, and no
  * producer may have written, for a whole quiet period.
  */
 final class ProducerWatch {
@@ -49,6 +50,30 @@ final class ProducerWatch {
                         0,
                         "wrote within the last " + quietPeriod.toSeconds() + "s"))
                 .toList();
+    }
+
+    /** For a broker that rejects producers. One has left once it has paused twice as long as ever before, or for the quiet period. */
+    Optional<Blocker> stillSending(LateSends.Topic sends) {
+        long leftMillis = Math.min(quietPeriod.toMillis(), 2 * sends.maxGapMillis()) - sends.idleMillis();
+        String subject = "producers of " + sends.name();
+        if (leftMillis <= 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                sends.refused() == 0
+                        ? new Blocker(
+                                Kind.SETTLING,
+                                subject,
+                                0,
+                                Duration.ofMillis(leftMillis).toSeconds(),
+                                "confirming that they have left")
+                        : Blocker.of(
+                                Kind.LATE_PRODUCER,
+                                subject,
+                                sends.refused(),
+                                "keep an old route, and their sends are refused; restart them, or run 'pharos undrain' and raise"
+                                        + " permissionGraceSeconds above their refresh interval; or use --ignore-topic "
+                                        + sends.name()));
     }
 
     /** Empty once the quiet period is over. */

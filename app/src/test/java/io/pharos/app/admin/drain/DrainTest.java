@@ -111,6 +111,20 @@ class DrainTest {
     }
 
     @Test
+    void waitsWhileAProducerWithAnOldRouteIsRefused() {
+        Drain drain = drain(false);
+        assertThat(settle(drain).safeToStop()).isTrue();
+        for (int send = 0; send < 2; send++) {
+            cluster.freezeBrokers(Duration.ofSeconds(15));
+            assertThatThrownBy(() -> send(old, "orders", "late")).hasMessageContaining("code 16");
+        }
+
+        assertThat(cluster.fails("drain status old")).contains("producers of orders", "their sends are refused");
+        cluster.freezeBrokers(Duration.ofSeconds(31));
+        assertThat(settle(drain).safeToStop()).isTrue();
+    }
+
+    @Test
     void waitsForARetryThatIsSentBackDuringTheDrain() {
         MessageId id = send(old, "orders", "one");
         Drain drain = drain(false);

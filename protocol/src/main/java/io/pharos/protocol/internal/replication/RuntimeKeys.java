@@ -47,6 +47,9 @@ public final class RuntimeKeys {
     /** The time until a changed permission applies. */
     public static final String PERMISSION_GRACE_MILLIS_LEFT = "pharosPermissionGraceMillisLeft";
 
+    /** See {@link LateSends}; absent if there are none. */
+    public static final String LATE_SENDS = "pharosLateSends";
+
     /** The number of unresolved transactions. */
     public static final String OPEN_TRANSACTIONS = "pharosOpenTransactions";
 

@@ -24,6 +24,7 @@ import io.pharos.broker.send.SendSettings;
 import io.pharos.broker.send.Sending;
 import io.pharos.broker.send.Writability;
 import io.pharos.broker.send.internal.InflatedSends;
+import io.pharos.broker.send.internal.LateSendTracker;
 import io.pharos.broker.send.internal.RetryTimer;
 import io.pharos.broker.send.internal.SendPath;
 import io.pharos.broker.settings.internal.LiveConfig;
@@ -61,6 +62,7 @@ public final class SendFeature implements Feature {
     private final Writability writability;
     private final Sending.Surroundings surroundings;
     private final InflatedSends inflated;
+    private final LateSendTracker lateSends;
 
     public SendFeature(
             FeatureContext context,
@@ -74,6 +76,7 @@ public final class SendFeature implements Feature {
         logLimiter = context.logLimiter();
         clock = context.clock();
         this.clients = clients.registry();
+        lateSends = new LateSendTracker(config.permission(), clock);
         settings = settings(config.get());
         Duration grace = Duration.ofSeconds(config.get().get(BrokerKeys.PERMISSION_GRACE_SECONDS));
         writability = new Writability(
@@ -100,7 +103,8 @@ public final class SendFeature implements Feature {
                 retrying,
                 settings,
                 surroundings,
-                new SendPath(inflated, broker.sendStages()));
+                new SendPath(inflated, broker.sendStages(), lateSends::record));
+        broker.runtimeInfo(lateSends::runtimeInfo);
         RequestTable.Builder table = broker.requests(
                 describe(SendMessage.LONG),
                 describe(SendMessage.SHORT),
