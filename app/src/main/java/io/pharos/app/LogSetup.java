@@ -5,13 +5,17 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.util.FileSize;
+import io.pharos.broker.warmup.internal.ScratchThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -39,16 +43,30 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         encoder.setLayout(layout(context));
         encoder.start();
         String directory = System.getenv("PHAROS_LOG_DIR");
-        if (isSet(directory)) {
-            root.addAppender(file(context, encoder, directory + "/pharos.log"));
-        } else {
-            ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-            console.setContext(context);
-            console.setEncoder(encoder);
-            console.start();
-            root.addAppender(console);
-        }
+        Appender<ILoggingEvent> appender =
+                isSet(directory) ? file(context, encoder, directory + "/pharos.log") : console(context, encoder);
+        appender.addFilter(new WithoutWarmUp());
+        root.addAppender(appender);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** The users and topics of a warm-up are not real. Its errors stay, because they may concern the machine. */
+    static final class WithoutWarmUp extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            return ScratchThreads.isCurrent() && !event.getLevel().isGreaterOrEqual(Level.ERROR)
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
+    }
+
+    private static ConsoleAppender<ILoggingEvent> console(
+            LoggerContext context, LayoutWrappingEncoder<ILoggingEvent> encoder) {
+        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+        console.setContext(context);
+        console.setEncoder(encoder);
+        console.start();
+        return console;
     }
 
     /** The demo's listeners fail on purpose, and their stack traces would fill the terminal. */

@@ -3,6 +3,7 @@ package io.pharos.broker;
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.warmup.internal.ScratchLoad;
+import io.pharos.broker.warmup.internal.ScratchThreads;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.ServerKeys;
@@ -72,10 +73,13 @@ final class ScratchBroker implements WarmUp.Work {
         if (continues.getAsBoolean()) {
             BrokerConfig config = config(secret);
             Credential user = secret == null ? null : new Credential(NAME, secret);
-            try (Broker broker = Broker.start(config, BrokerThreads.start(config, clock), List.of());
-                    ScratchLoad load = new ScratchLoad(broker.port(), user, clock, continues)) {
-                step.run(load);
-            }
+            ScratchThreads.run(() -> {
+                try (Broker broker = Broker.start(config, BrokerThreads.start(config, clock), List.of());
+                        ScratchLoad load = new ScratchLoad(broker.port(), user, clock, continues)) {
+                    step.run(load);
+                }
+                return true;
+            });
         }
     }
 

@@ -3,8 +3,12 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
+import io.pharos.broker.warmup.internal.ScratchThreads;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import java.nio.file.Files;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class WarmUpTest {
     private static final long BUSY = WarmUp.BUSY_BYTES_PER_PERIOD;
@@ -122,7 +127,24 @@ class WarmUpTest {
         assertThat(root.resolve("warm-up")).doesNotExist();
         AtomicInteger rounds = new AtomicInteger();
 
-        scratch.serve(load, () -> rounds.incrementAndGet() <= steps);
+        Logger log = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        List<Boolean> isScratch = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> lines = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getFormattedMessage().contains("warm-up")) {
+                    isScratch.add(ScratchThreads.isCurrent());
+                }
+            }
+        };
+        lines.start();
+        log.addAppender(lines);
+        try {
+            scratch.serve(load, () -> rounds.incrementAndGet() <= steps);
+        } finally {
+            log.detachAppender(lines);
+        }
+        assertThat(isScratch).as("the log can tell its lines from real ones").containsOnly(true);
 
         assertThat(rounds).hasValueGreaterThan(steps);
         assertThat(root.resolve("warm-up")).doesNotExist();
