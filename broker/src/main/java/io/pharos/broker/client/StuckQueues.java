@@ -322,6 +322,12 @@ public final class StuckQueues {
             if (!isRecent(owner.connection().heardNanos())) {
                 return name + " is unresponsive";
             }
+            if ("CONSUME_ACTIVELY".equals(owner.membership().consumeType())) {
+                // A lite pull consumer's thread waits in the long poll of one queue at a time, also at another broker.
+                return name + (pulling(key.group).contains(connectionId) ? " pulls others" : " pulls nothing here")
+                        + ": it has fewer pull threads than queues (raise pullThreadNums), or its application has paused this"
+                        + " queue or does not poll";
+            }
             return pulling(key.group).contains(connectionId)
                     ? name + " pulls others: it has not consumed yet what it has of this one, or has paused it"
                     : name + " pulls nothing: it has not consumed yet what it has, or is suspended";

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,22 @@ class StuckQueuesTest {
 
         advance(1, () -> queues.pulled("g", "t", 1, first.id()));
         assertThat(queues.found()).isEmpty();
+    }
+
+    @Test
+    void pullConsumerMayLackThreads() {
+        Membership polling = new Membership(
+                "g",
+                "CONSUME_ACTIVELY",
+                "CLUSTERING",
+                "CONSUME_FROM_LAST_OFFSET",
+                false,
+                new TreeMap<>(Map.of("t", Subscription.toTags("t", "*", 1))));
+        world.beat(first, "a", 0, false, polling);
+        queues.pulled("g", "t", 1, first.id());
+        advance(6, () -> queues.pulled("g", "t", 0, first.id()));
+
+        assertThat(queues.findings("g")).singleElement().asString().contains("queue[1]", "raise pullThreadNums");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.broker.usage.internal.feature.UsageFeature;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.Subscription;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
 import java.nio.file.Files;
@@ -98,6 +99,26 @@ class StorageCommandsTest {
                     .contains(
                             "Note: Groups without consumers have lost unread messages, and get no further warning: billing.")
                     .doesNotContain("unread_at_risk");
+        }
+    }
+
+    @Test
+    void doctorCountsOnlyWhatARunningConsumersTagsMatch() throws Exception {
+        try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
+            BrokerClient broker = cluster.startBroker("a", "clockJumpHoldSeconds=0");
+            cluster.ok("topic create orders -q 1 --retention 4h");
+            List.of("common", "common", "wanted", "common")
+                    .forEach(tag -> Messages.send(broker, "orders", "m", "TAGS=" + tag));
+            for (String tag : List.of("rare", "wanted")) {
+                cluster.ok("group create " + tag);
+                broker.commit(tag, "orders", 0, 0);
+                cluster.join(broker, tag, tag, "CLUSTERING", Subscription.toTags("orders", tag, 1));
+            }
+            cluster.advanceWallClock(Duration.ofMinutes(210));
+
+            assertThat(cluster.run("doctor").out())
+                    .contains("[unread_at_risk] wanted", "the oldest of its 2 unread messages")
+                    .doesNotContain("[unread_at_risk] rare");
         }
     }
 
