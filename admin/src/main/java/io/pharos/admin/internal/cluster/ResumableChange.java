@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A change that removes its own subject, such as a deletion. The name servers have a note of it from its start until it has
@@ -50,14 +51,26 @@ public final class ResumableChange {
 
     /** The cluster in which an earlier command has begun this change, and not finished it. */
     public Optional<String> unfinishedIn() {
-        KvAdmin store = new KvAdmin(client);
         return clusters.stream()
-                .filter(cluster -> client.gather(
-                                nameServers,
-                                address -> store.table(address, NoteKeys.unfinished(cluster))
-                                        .containsKey(key))
-                        .value()
-                        .containsValue(true))
+                .filter(cluster -> valuesIn(cluster).findAny().isPresent())
+                .findFirst();
+    }
+
+    private Stream<String> valuesIn(String cluster) {
+        KvAdmin store = new KvAdmin(client);
+        return client
+                .gather(nameServers, address -> store.table(address, NoteKeys.unfinished(cluster)))
+                .value()
+                .values()
+                .stream()
+                .flatMap(table -> Stream.ofNullable(table.get(key)));
+    }
+
+    /** The mark with which an earlier command has begun this change; empty unless that is unfinished. */
+    public Optional<Long> unfinishedMark() {
+        return clusters.stream()
+                .flatMap(this::valuesIn)
+                .flatMap(value -> NoteKeys.millisOf(value).stream().boxed())
                 .findFirst();
     }
 
@@ -65,16 +78,15 @@ public final class ResumableChange {
         return unfinishedIn().isPresent();
     }
 
-    /** Makes the change between {@link #begin} and {@link #end}. */
+    /** Notes the change, makes it, and calls {@link #end}. Call it only for a subject that exists, or whose change is unfinished. */
     public List<Outcome> run(Supplier<List<Outcome>> change) {
-        begin();
-        return end(change.get());
+        return run(client.clock().wallMillis(), change);
     }
 
-    /** Call it only for a subject that exists, or whose change is unfinished. */
-    public void begin() {
-        String now = Long.toString(client.clock().wallMillis());
-        send(namespace -> new PutKvConfig(namespace, key, now));
+    /** The same with a mark of up to 15 digits, by which a repeat recognizes its subject. */
+    public List<Outcome> run(long mark, Supplier<List<Outcome>> change) {
+        send(namespace -> new PutKvConfig(namespace, key, Long.toString(mark)));
+        return end(change.get());
     }
 
     /** Removes the note if all outcomes are successes, and returns them. */

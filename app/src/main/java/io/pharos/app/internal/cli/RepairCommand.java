@@ -1,9 +1,11 @@
 package io.pharos.app.internal.cli;
 
 import io.pharos.admin.internal.cluster.Repair;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** A command that previews a {@link Repair}, and applies it after a confirmation. */
@@ -22,13 +24,19 @@ public abstract class RepairCommand extends DestructiveCommand {
      * @param action such as "purge topic orders"
      */
     protected final int repair(Repair repair, String summary, String action) throws IOException {
+        return repair(repair, summary, action, repair::apply);
+    }
+
+    /** The same, with a function that applies the repair. */
+    protected final int repair(Repair repair, String summary, String action, Supplier<List<Outcome>> apply)
+            throws IOException {
         if (dryRun) {
             return output().report(
                             "preview", new Partial<>(repair.preview(), List.of()), effects -> print(effects, summary));
         }
         print(repair.preview(), summary);
         confirm(action);
-        return output().outcomes(repair.apply());
+        return output().outcomes(apply.get());
     }
 
     private void print(List<Repair.Effect> effects, String summary) {

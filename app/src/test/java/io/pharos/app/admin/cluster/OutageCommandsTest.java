@@ -353,7 +353,17 @@ class OutageCommandsTest {
         fill();
 
         SoftAssertions softly = new SoftAssertions();
-        for (Row row : Stream.of(changes(), removals()).flatMap(List::stream).toList()) {
+        for (Row row : Stream.of(
+                        changes(),
+                        removals(),
+                        List.of(
+                                query("", "broker copy-metadata a b", ""),
+                                query("", "broker add b", ""),
+                                query("", "topic rebalance probes -y", ""),
+                                query("", "go-back b --abort", ""),
+                                query("", "undrain b -y", "")))
+                .flatMap(List::stream)
+                .toList()) {
             faults.arm();
             Cli.Result result = cluster.run(row.command);
             while (faults.hasLostOne() && result.code() != 0) {
