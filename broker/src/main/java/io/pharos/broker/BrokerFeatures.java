@@ -78,6 +78,7 @@ import io.pharos.broker.trace.internal.feature.TraceFeature;
 import io.pharos.broker.transaction.internal.feature.TransactionsFeature;
 import io.pharos.broker.usage.internal.feature.ActivityFeature;
 import io.pharos.broker.usage.internal.feature.UsageFeature;
+import io.pharos.broker.wayback.internal.feature.UnreadBatches;
 import io.pharos.broker.wayback.internal.feature.WayBackFeature;
 import io.pharos.protocol.internal.migration.MigrationStatus.Pops;
 import io.pharos.remoting.RemotingServer;
@@ -379,6 +380,18 @@ final class BrokerFeatures {
                 frontEnds.cluster(),
                 access);
         features.add(new CatalogFeature(shared, threads.catalog()));
+        addWayBack(state, consumers);
+    }
+
+    private void addWayBack(State state, Consumers consumers) {
+        PopFeature pops = features.feature(PopFeature.class);
+        features.add(new UnreadBatches(
+                store,
+                state.topics,
+                state.offsets.table(),
+                owedMessages(state, consumers),
+                group -> consumers.clients.registry().group(group) != null
+                        || pops.consumers().hasOpen(group)));
         features.add(new WayBackFeature(storage, features::waysBack));
     }
 

@@ -18,12 +18,16 @@ import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.internal.migration.PrepareWayBack;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.ManualTable;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,6 +198,49 @@ class WayBackTest {
                     .filteredOn(found -> found.text().contains("timed messages"))
                     .hasSize(isLost ? 1 : 0);
         }
+    }
+
+    @Test
+    void stopCompletesTheFileForApache() throws Exception {
+        Path file = Files.writeString(
+                folder.resolve("broker.conf"), "fileReservedTime=99 # hours\nrecallMessageEnable=false");
+        Path credentials = Files.writeString(
+                folder.resolve("credentials.json"),
+                "{\"credentials\": [{\"accessKey\": \"servers\", \"secretKey\": \"s\\\\\u00e9\"}]}");
+        Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
+        try (DeferredRig rig = new DeferredRig(
+                folder,
+                "brokerConfigPath",
+                file.toString(),
+                "fileReservedTime",
+                "99",
+                "recallMessageEnable",
+                "false",
+                "credentialsFile",
+                credentials.toString(),
+                "peerAccessKey",
+                "servers")) {
+            assertThat(report(rig).findings().toString())
+                    .contains("innerClientAuthenticationCredentials, which Apache RocketMQ needs")
+                    .doesNotContain("secretKey", "LOSS");
+            succeeds(rig.ask(new PrepareWayBack(true)));
+            assertThat(rig.restart(() -> null).sentence()).isEmpty();
+            rig.restart(() -> null);
+            assertThat(Files.readString(file)).containsOnlyOnce("enablePropertyFilter");
+        }
+
+        Properties apache = new Properties();
+        apache.load(new ByteArrayInputStream(Files.readAllBytes(file)));
+        assertThat(apache)
+                .containsEntry("fileReservedTime", "99")
+                .containsEntry("recallMessageEnable", "false")
+                .containsEntry("enablePropertyFilter", "true")
+                .containsEntry("enableMixedMessageType", "true")
+                .containsEntry(
+                        "innerClientAuthenticationCredentials",
+                        "{\"accessKey\":\"servers\",\"secretKey\":\"s\\\\\u00e9\"}")
+                .containsKeys("storePathRootDir", "authenticationMetadataProvider", "authorizationMetadataProvider");
+        assertThat(Files.getPosixFilePermissions(file)).doesNotContain(PosixFilePermission.OTHERS_READ);
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
+import io.pharos.testkit.BusyMachine;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,16 @@ import java.util.stream.Stream;
 
 /** Shortcuts for setting up brokers. */
 public final class Fixtures {
+    /** For the file of a Pharos broker that goes back. They only let Apache RocketMQ run and stop quickly on a small, busy machine. */
+    static final Map<String, String> FOR_APACHE = Map.of(
+            "reviveQueueNum", "1",
+            "timerFlushIntervalMs", "600000",
+            "transactionMetricFlushInterval", "200",
+            "maxHashSlotNum", "1000",
+            "maxIndexNum", "4000",
+            "diskMaxUsedSpaceRatio", "95",
+            "waitTimeMillsInSendQueue", BusyMachine.WRITE_TIMEOUT);
+
     private Fixtures() {}
 
     static AdminClient client(NameServer... servers) {

@@ -4,10 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.admin.internal.access.AccessAdmin;
-import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
-import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
@@ -17,25 +14,27 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.PopPeers;
 import io.pharos.protocol.auth.Credential;
-import io.pharos.protocol.broker.GetBrokerConfig;
+import io.pharos.protocol.broker.GetTopicStatsInfo;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.access.UserDetails;
-import io.pharos.protocol.internal.access.UserInfo;
-import io.pharos.protocol.internal.access.UserRequest;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -44,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Two secured broker groups under load follow the guide to Pharos, back to Apache RocketMQ 5.5.0, and to Pharos again. The gRPC clients use
- * its proxy. A soak run has retries of a minute, and also a drain between the Pharos brokers.
+ * Two broker groups that were secured by the manual go back to Apache RocketMQ 5.5.0 under load, and move in again. Timers and retries are
+ * due in every second. The gRPC clients use its proxy. A soak run has retries of a minute, and also a drain between the Pharos brokers.
  */
 @Tag(Tags.CLUSTER)
 @Tag(Tags.SCALED)
@@ -53,8 +52,9 @@ class ThereAndBackTest {
     private static final Logger LOG = LoggerFactory.getLogger(ThereAndBackTest.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int RETRY_SECONDS = Soak.count(20, 60);
-    private static final List<String> USERS = List.of("admin", "first", "second", "third");
-    private static final String SERVERS = "{\"accessKey\":\"servers\",\"secretKey\":\"secret-of-servers\"}";
+    private static final List<String> USERS =
+            List.of("admin", "first", "second", "third", "disabled", "rotated", "remote", "denied");
+    private static final Pattern BLOCK = Pattern.compile("```\\w*\\n(.*?)```", Pattern.DOTALL);
 
     private final Lab lab = new Lab(
             getClass(),
@@ -62,11 +62,13 @@ class ThereAndBackTest {
             "-Dsecret.key=secret-of-app",
             "-Drocketmq.client.rebalance.waitInterval=1000",
             "-Drocketmq.client.rebalance.lockInterval=2000");
-    private final NameServer nameServer = lab.nameServer(NameServer.Kind.PHAROS);
+    private final Path etc = lab.home("etc");
+    private final List<String> recipe = startRecipe();
+    private final NameServer nameServer = lab.nameServer(NameServer.Kind.PHAROS, settings(1, 8));
     private final List<Broker> brokers = List.of(start("broker-a"), start("broker-b"));
     private final CommandRunner commands = new CommandRunner(lab, Lab.ownClasspath(), nameServer.address());
     private final AdminClient unsigned = Fixtures.client(nameServer);
-    private final AdminClient client = unsigned.signedBy(new Credential("servers", "secret-of-servers"));
+    private final AdminClient client = unsigned.signedBy(new Credential("servers", "SERVER-SECRET"));
 
     /** The messages that the test itself has sent. */
     private final List<String> extras = new ArrayList<>();
@@ -74,24 +76,41 @@ class ThereAndBackTest {
     private DeferredClient remoting;
     private DeferredClient grpc;
 
+    /** Returns the code blocks of the manual's recipe, after it has run the first. */
+    private List<String> startRecipe() {
+        try {
+            String page = Files.readString(Path.of("../docs/security/security.md"));
+            List<String> blocks = BLOCK.matcher(
+                            page.substring(page.indexOf("## Secure a cluster")).split("\n## ", -1)[0])
+                    .results()
+                    .map(block -> block.group(1).stripIndent().strip().replace("/etc/pharos", etc.toString()))
+                    .toList();
+            assertThat(new ProcessBuilder("sh", "-c", blocks.get(0))
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue())
+                    .isZero();
+            return blocks;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private Map<String, String> settings(int... blocks) {
+        return IntStream.of(blocks)
+                .boxed()
+                .flatMap(block -> recipe.get(block).lines())
+                .map(line -> line.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    }
+
     private Broker start(String name) {
-        String auth = "org.apache.rocketmq.auth.";
-        return lab.broker(BrokerSpec.master(name, nameServer.address())
-                .with("authenticationEnabled", "true")
-                .with(
-                        "authenticationMetadataProvider",
-                        auth + "authentication.provider.LocalAuthenticationMetadataProvider")
-                .with("authorizationEnabled", "true")
-                .with(
-                        "authorizationMetadataProvider",
-                        auth + "authorization.provider.LocalAuthorizationMetadataProvider")
-                .with("initAuthenticationUser", "{\"username\":\"admin\",\"password\":\"secret-of-admin\"}")
-                .with("innerClientAuthenticationCredentials", SERVERS)
-                .with("messageDelayLevel", (RETRY_SECONDS + "s ").repeat(18).strip())
-                .with("permissionGraceSeconds", "4")
-                // Each of these queues adds seconds to a stop of Apache RocketMQ.
-                .with("reviveQueueNum", "1")
-                .with("metricsPort", "0"));
+        Map<String, String> keys = new LinkedHashMap<>(settings(1, 3));
+        keys.put("messageDelayLevel", (RETRY_SECONDS + "s ").repeat(18).strip());
+        keys.put("permissionGraceSeconds", "4");
+        keys.putAll(Fixtures.FOR_APACHE);
+        return lab.broker(new BrokerSpec(Broker.Kind.PHAROS, name, 0, nameServer.address(), keys, null));
     }
 
     @AfterEach
@@ -102,10 +121,12 @@ class ThereAndBackTest {
 
     @Test
     void nothingIsLostAndOnlyTheCurrentUsersGetIn() throws IOException {
-        startOnApache();
-        moveIn();
-        assertAdmitted("first");
+        secure();
+        startLoad();
         usePharos();
+        changeUsers();
+        useBatches();
+        assertAdmitted("second");
 
         goBack(brokers.get(0));
         drainToApache();
@@ -123,23 +144,30 @@ class ThereAndBackTest {
         assertNothingIsLost();
     }
 
-    private void startOnApache() throws IOException {
-        Path credentials =
-                Files.writeString(commands.directory().resolve("servers.json"), "{\"credentials\":[" + SERVERS + "]}");
-        Files.setPosixFilePermissions(credentials, PosixFilePermissions.fromString("rw-------"));
+    private void secure() throws IOException {
         brokers.forEach(this::awaitServing);
-        createUser("first");
-        brokers.forEach(broker -> {
-            BrokerUsers.of(at(broker))
-                    .add(new UserDetails(new UserInfo("app", "secret-of-app", false, true), List.of()));
-            // The configuration still has its first secret.
-            at(broker)
-                    .call(UserRequest.of(UserRequest.Kind.UPDATE, new UserInfo("admin", "another-secret", null, null)));
-        });
+        Path admin = Files.writeString(commands.directory().resolve("admin.json"), recipe.get(4));
+        Files.setPosixFilePermissions(admin, PosixFilePermissions.fromString("rw-------"));
+        Stream.of(5, 6, 7).flatMap(block -> recipe.get(block).lines()).forEach(this::run);
+    }
+
+    private void startLoad() throws IOException {
+        createUser("app");
         run("pharos acl grant app All Topic:* Group:*");
-        Stream.of("jobs", "tasks", "notes", "orders", "events --attribute message.type=FIFO")
+        Stream.of(
+                        "jobs",
+                        "tasks",
+                        "notes",
+                        "orders",
+                        "events --attribute message.type=FIFO",
+                        "timers --attribute message.type=DELAY",
+                        "plain --attribute message.type=NORMAL",
+                        "payments --attribute message.type=TRANSACTION",
+                        "urgent --attribute message.type=PRIORITY",
+                        "chats --attribute message.type=LITE",
+                        "batches --attribute queue.type=BatchCQ")
                 .forEach(topic -> run("pharos topic create " + topic + " --queues 2"));
-        Stream.of("jobs", "tasks", "audit", "orders", "events --ordered")
+        Stream.of("jobs", "tasks", "audit", "orders", "timers", "events --ordered")
                 .forEach(group -> run("pharos group create " + group));
         for (Broker broker : brokers) {
             Stream.of("tasks", "events")
@@ -147,11 +175,14 @@ class ThereAndBackTest {
         }
         PopPeers peers = new PopPeers(lab);
         remoting = peers.steadyRemotingClient(nameServer.address());
-        String proxy = peers.proxy(nameServer.address(), """
+        remoting.order("filter", "timers", "timers", "kind = 'timer'");
+        remoting.order("timers", Integer.toString(RETRY_SECONDS));
+        String proxy =
+                peers.proxy(nameServer.address(), """
                 "enableTopicMessageTypeCheck": true, "topicRouteServiceCacheRefreshSeconds": 1, "topicConfigCacheRefreshSeconds": 1,
                 "grpcClientConsumerMinLongPollingTimeoutMillis": 500, "enableAclRpcHookForClusterMode": true,
                 "innerClientAuthenticationCredentials": "%s",
-                """.formatted(SERVERS.replace("\"", "\\\"")));
+                """.formatted("{'accessKey':'servers','secretKey':'SERVER-SECRET'}"));
         grpc = peers.steadyGrpcClient(proxy, "-Dretry.seconds=" + RETRY_SECONDS);
     }
 
@@ -160,7 +191,7 @@ class ThereAndBackTest {
             List<String> guide = guide("Take over a store", broker);
             awaitNewRetries();
             run(guide.get(0));
-            assertThat(run(guide.get(1))).contains("topics events, orders move without order");
+            assertThat(run(guide.get(1))).contains("events, orders move without order");
             replace(broker, Broker.Kind.PHAROS);
 
             if (broker.equals(brokers.get(0))) {
@@ -172,8 +203,6 @@ class ThereAndBackTest {
     }
 
     private void usePharos() {
-        run("pharos user delete first --yes");
-        createUser("second");
         run("pharos config set maxMessageSize=2000000 --yes");
         Fixtures.send(at(brokers.get(0)), "notes", "old note", Map.of());
         assertThat(pop(brokers.get(0), "audit", "notes")).contains("old note");
@@ -206,6 +235,31 @@ class ThereAndBackTest {
         remoting.order("stop-canary");
     }
 
+    /** Of these users, only the second may read the statistics of a topic in the end. */
+    private void changeUsers() throws IOException {
+        for (String user : USERS.subList(1, USERS.size())) {
+            if (!user.equals("third")) {
+                createUser(user);
+                run("pharos acl grant " + user + " Get *" + (user.equals("remote") ? " --from 10.0.0.0/8" : ""));
+            }
+        }
+        run("pharos user delete first --yes");
+        run("pharos user update disabled --disable");
+        run("pharos user rotate rotated --overlap 0s");
+        run("pharos acl deny denied Get Topic:jobs");
+        run("pharos acl revoke shop Topic:orders");
+        // The configuration still has its first secret.
+        run("pharos user rotate admin --overlap 0s");
+    }
+
+    private void useBatches() {
+        remoting.order("batches");
+        assertThat(attempt("pharos go-back broker-a --dry-run").out())
+                .contains("loss: batches in batches that no group has read");
+        remoting.order("filter", "batches", "batches", "wanted");
+        IntStream.range(0, 20).forEach(number -> extras.add("batches " + number));
+    }
+
     private void goBack(Broker broker) throws IOException {
         List<String> guide = guide("Go back", broker);
         awaitNewRetries();
@@ -215,12 +269,12 @@ class ThereAndBackTest {
         assertThat(run(guide.get(0)))
                 .contains(
                         "timed messages", "maxMessageSize=2000000", "Paused groups: audit", "per key: keyed", "Users.")
-                .contains("topics events, orders move without order");
+                .contains("events, orders move without order");
         assertThat(run(guide.get(1))).contains(broker.name() + " is ready for Apache RocketMQ", guide.get(4));
         run(guide.get(2));
         replace(broker, Broker.Kind.STOCK);
         run(guide.get(3));
-        assertThat(run(guide.get(4))).contains("topics events", "move without order");
+        assertThat(run(guide.get(4))).contains("events", "move without order");
         assertThat(at(broker).config().values()).containsEntry("maxMessageSize", "2000000");
     }
 
@@ -242,13 +296,20 @@ class ThereAndBackTest {
         run("pharos undrain broker-b --yes");
     }
 
-    private void changeOnApache() {
+    private void changeOnApache() throws IOException {
         run("pharos user delete second --yes");
         createUser("third");
+        run("pharos acl grant third Get *");
         run("pharos config set maxMessageSize=3000000 --yes");
         run("pharos topic delete notes --yes");
         run("pharos topic create notes --queues 2");
         Fixtures.send(at(brokers.get(0)), "notes", "new note", Map.of());
+        remoting.order("recall");
+        // It starts only if the broker supports SQL, and matches nothing, so that it hides no loss of the other group.
+        remoting.order("filter", "late", "timers", "kind = 'none'");
+        Files.writeString(commands.directory().resolve("cluster.yaml"), "topics:\n  jobs:\n    queues: 3\n");
+        run("pharos apply -f cluster.yaml --yes");
+        assertThat(at(brokers.get(0)).topics().get("jobs").readQueues()).isEqualTo(3);
         // The topic had no type.
         extras.add("tasks 3000001");
         grpc.order("remind", "tasks 3000001");
@@ -258,7 +319,8 @@ class ThereAndBackTest {
         for (DeferredClient application : List.of(remoting, grpc)) {
             application.order("halt");
         }
-        awaitConsumed("jobs", "orders", "tasks", "events");
+        awaitConsumed("jobs", "orders", "tasks", "events", "timers");
+        assertThat(both("finished")).doesNotContain("timers -1", "batches 100");
         awaitFinished(extras);
         LOG.info("nothing lost acknowledged=[{}]", both("acknowledged").size());
     }
@@ -310,16 +372,20 @@ class ThereAndBackTest {
                 .until(() -> at(broker).runtime().stats().has("putTps"));
     }
 
-    private void createUser(String name) {
-        UserDetails user = new UserDetails(new UserInfo(name, "secret-of-" + name, true, true), List.of());
-        Fixtures.succeeds(new AccessAdmin(client).addAll(Scope.ALL, List.of(user), false));
+    private void createUser(String name) throws IOException {
+        Files.writeString(commands.directory().resolve("secret"), secretOf(name));
+        run("pharos user create " + name + " --secret-file secret");
+    }
+
+    private static String secretOf(String user) {
+        return user.equals("admin") ? "ADMIN-SECRET" : "secret-of-" + user;
     }
 
     private void assertAdmitted(String user) {
         for (Broker broker : brokers) {
             assertThat(USERS)
-                    .filteredOn(name -> unsigned.signedBy(new Credential(name, "secret-of-" + name))
-                                    .call(broker.address(), new GetBrokerConfig(), ResponseCode.NO_PERMISSION)
+                    .filteredOn(name -> unsigned.signedBy(new Credential(name, secretOf(name)))
+                                    .call(broker.address(), new GetTopicStatsInfo("jobs"), ResponseCode.NO_PERMISSION)
                                     .code()
                             == ResponseCode.SUCCESS)
                     .as(broker.name())
@@ -344,8 +410,10 @@ class ThereAndBackTest {
     }
 
     private CommandRunner.Result attempt(String line) {
-        CommandRunner.Result result = commands.run(
-                List.of((line.substring("pharos ".length()) + " --credentials servers.json").split(" ", -1)));
+        String signed =
+                line.contains("--credentials") ? line : line + " --credentials " + etc.resolve("credentials.json");
+        CommandRunner.Result result =
+                commands.run(List.of(signed.substring("pharos ".length()).split(" ", -1)));
         LOG.info("command run line=[{}] output=[{}{}]", line, result.err(), result.out());
         return result;
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -17,12 +18,15 @@ import org.apache.rocketmq.common.message.Message;
 
 /**
  * A {@link SteadyLoad} on the topics and groups {@code jobs} and {@code orders}. A retry waits for the first delay level. The commands
- * {@code canary} and {@code stop-canary} control a second group of jobs. The argument is the name server.
+ * {@code canary} and {@code stop-canary} control a second group of jobs, and {@code timers SECONDS} adds timed messages with an SQL
+ * filter. {@code recall} sends and recalls one, {@code batches} sends some with mixed tags, and {@code filter GROUP TOPIC EXPRESSION}
+ * starts a consumer. The argument is the name server.
  */
 public final class SteadyRemotingAgent {
     private final SteadyLoad load = new SteadyLoad();
     private final String nameServer;
     private DefaultMQPushConsumer canary;
+    private DefaultMQProducer producer;
 
     private SteadyRemotingAgent(String nameServer) {
         this.nameServer = nameServer;
@@ -36,14 +40,14 @@ public final class SteadyRemotingAgent {
     }
 
     private void start() throws MQClientException {
-        consumeJobs("jobs");
+        work(consumer("jobs", "jobs"));
         DefaultMQPushConsumer orders = consumer("orders", "orders");
         orders.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
             load.workInOrder("orders", new String(messages.get(0).getBody(), UTF_8));
             return ConsumeOrderlyStatus.SUCCESS;
         });
         orders.start();
-        DefaultMQProducer producer = connect(new DefaultMQProducer("steady", Signing.hook()));
+        producer = connect(new DefaultMQProducer("steady", Signing.hook()));
         producer.start();
         load.send("jobs", (body, key) -> producer.send(new Message("jobs", body.getBytes(UTF_8))));
         load.send(
@@ -54,8 +58,7 @@ public final class SteadyRemotingAgent {
                         key));
     }
 
-    private DefaultMQPushConsumer consumeJobs(String group) throws MQClientException {
-        DefaultMQPushConsumer consumer = consumer(group, "jobs");
+    private DefaultMQPushConsumer work(DefaultMQPushConsumer consumer) throws MQClientException {
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             context.setDelayLevelWhenNextConsume(1);
             return load.work(new String(messages.get(0).getBody(), UTF_8))
@@ -75,6 +78,22 @@ public final class SteadyRemotingAgent {
         return consumer;
     }
 
+    private static Message timer(String body, long seconds) {
+        Message message = new Message("timers", body.getBytes(UTF_8));
+        message.putUserProperty("kind", "timer");
+        message.setDelayTimeSec(seconds);
+        return message;
+    }
+
+    /** An expression with an equals sign is SQL. */
+    private void filter(String group, String topic, String expression) throws MQClientException {
+        DefaultMQPushConsumer consumer = consumer(group, topic);
+        consumer.subscribe(
+                topic,
+                expression.contains("=") ? MessageSelector.bySql(expression) : MessageSelector.byTag(expression));
+        work(consumer);
+    }
+
     private <T extends ClientConfig> T connect(T client) {
         client.setNamesrvAddr(nameServer);
         client.setMqClientApiTimeout(Agent.REQUEST_TIMEOUT_MILLIS);
@@ -85,8 +104,21 @@ public final class SteadyRemotingAgent {
 
     private List<String> carryOut(List<String> words) throws Exception {
         switch (words.get(0)) {
-            case "canary" -> canary = consumeJobs("canary");
+            case "canary" -> canary = work(consumer("canary", "jobs"));
             case "stop-canary" -> canary.shutdown();
+            case "timers" ->
+                load.send("timers", (body, key) -> producer.send(timer(body, Long.parseLong(words.get(1)))));
+            case "recall" ->
+                producer.recallMessage(
+                        "timers", producer.send(timer("timers -1", 10)).getRecallHandle());
+            case "batches" -> {
+                for (int number = 0; number < 20; number++) {
+                    producer.send(List.of(
+                            new Message("batches", "other", ("batches " + (100 + number)).getBytes(UTF_8)),
+                            new Message("batches", "wanted", ("batches " + number).getBytes(UTF_8))));
+                }
+            }
+            case "filter" -> filter(words.get(1), words.get(2), words.get(3));
             default -> {
                 return load.carryOut(words.get(0));
             }

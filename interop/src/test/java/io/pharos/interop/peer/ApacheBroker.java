@@ -67,9 +67,8 @@ final class ApacheBroker {
                 .collect(Collectors.joining());
         Path file = directory.resolve("broker.conf");
         try {
-            Files.createDirectories(directory.resolve("conf"));
+            Files.createDirectories(directory);
             Files.writeString(file, text);
-            Files.writeString(directory.resolve("conf").resolve("logback_broker.xml"), LOGGING);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
@@ -79,6 +78,7 @@ final class ApacheBroker {
 
     static ChildJvm.Launch launch(
             List<String> prefix, Path directory, Release release, List<String> releaseOptions, String file) {
+        Lab.writeConf(directory, "logback_broker.xml", LOGGING);
         List<String> options = new ArrayList<>(releaseOptions);
         options.addAll(List.of("-Xms256m", "-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
         return new ChildJvm.Launch(

@@ -89,13 +89,13 @@ public final class Broker implements AutoCloseable {
                 launch.arguments());
     }
 
-    /** Lets Pharos or Apache RocketMQ 5.5.0 run with the same file from its next start on. */
+    /** Lets another kind of broker run with the same file from its next start on. */
     public void install(Kind kind) {
         String file = launch.directory().resolve("broker.conf").toString();
+        Release release = kind == Kind.OLD_STOCK ? Release.V4_9_7 : Release.V5_5_0;
         launch = kind == Kind.PHAROS
                 ? PharosBroker.launch(launch.prefix(), launch.directory(), Lab.ownClasspath(), file)
-                : ApacheBroker.launch(
-                        launch.prefix(), launch.directory(), Release.V5_5_0, Release.V5_5_0.options(), file);
+                : ApacheBroker.launch(launch.prefix(), launch.directory(), release, release.options(), file);
     }
 
     /** Starts it again after its process has ended. */

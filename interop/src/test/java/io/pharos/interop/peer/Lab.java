@@ -60,10 +60,15 @@ public final class Lab implements AutoCloseable {
 
     /** Starts a name server with further keys in its configuration file, and waits until it responds. */
     public NameServer nameServer(NameServer.Kind kind, Map<String, String> keys) {
-        return startNameServer(kind, keys).awaitReady();
+        return startNameServer(kind, Release.V5_5_0, keys).awaitReady();
     }
 
-    private NameServer startNameServer(NameServer.Kind kind, Map<String, String> keys) {
+    /** Starts the name server of a release of Apache RocketMQ, and waits until it responds. */
+    public NameServer nameServer(Release release) {
+        return startNameServer(NameServer.Kind.STOCK, release, Map.of()).awaitReady();
+    }
+
+    private NameServer startNameServer(NameServer.Kind kind, Release release, Map<String, String> keys) {
         int port = TestPorts.reserve();
         Path home = home(kind == NameServer.Kind.STOCK ? "stock-namesrv" : "pharos-namesrv");
         Path file = home.resolve("namesrv.conf");
@@ -78,11 +83,14 @@ public final class Lab implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
+        if (release == Release.V4_9_7) {
+            writeConf(home, "logback_namesrv.xml", "<configuration/>");
+        }
         ChildJvm.Launch launch = kind == NameServer.Kind.STOCK
                 ? new ChildJvm.Launch(
                         home,
-                        Release.V5_5_0.classpath(),
-                        Stream.concat(Release.V5_5_0.options().stream(), Stream.of("-Xmx256m"))
+                        release.classpath(),
+                        Stream.concat(release.options().stream(), Stream.of("-Xmx256m"))
                                 .toList(),
                         "org.apache.rocketmq.namesrv.NamesrvStartup",
                         List.of("-c", file.toString()))
@@ -203,7 +211,7 @@ public final class Lab implements AutoCloseable {
         return agent(release, List.of(), home, "io.pharos.interop.agent.AdminAgent", List.of());
     }
 
-    private static void writeConf(Path home, String file, String text) {
+    static void writeConf(Path home, String file, String text) {
         try {
             Files.writeString(Files.createDirectories(home.resolve("conf")).resolve(file), text);
         } catch (IOException e) {

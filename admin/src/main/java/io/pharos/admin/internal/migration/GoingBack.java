@@ -4,6 +4,7 @@ import io.pharos.admin.internal.cluster.ApacheFeatures;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.FenceAdmin;
+import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
@@ -21,6 +22,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
+import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.internal.migration.PrepareWayBack;
 import io.pharos.protocol.internal.roster.RosterEntry;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares a broker group for Apache RocketMQ. It ends what spans the cluster, which is lanes and slots, and sets types and the fence. The
@@ -52,6 +55,7 @@ public final class GoingBack {
     private final BrokerClient broker;
     private final AdminClient client;
     private final FenceAdmin fences;
+    private final @Nullable Integer apacheVersion;
 
     /**
      * What the way back means now.
@@ -70,7 +74,9 @@ public final class GoingBack {
             List<String> losses,
             List<String> differences) {}
 
-    public GoingBack(BrokerClient broker) {
+    /** {@code apacheVersion} is the major version that is to take over; null if the operator has not named it. */
+    public GoingBack(BrokerClient broker, @Nullable Integer apacheVersion) {
+        this.apacheVersion = apacheVersion;
         this.broker = broker;
         client = broker.client();
         fences = new FenceAdmin(client);
@@ -98,14 +104,18 @@ public final class GoingBack {
         return report(false);
     }
 
-    private Report report(boolean acceptsLosses) {
-        GetWayBack.Report own = client.find(
+    private GetWayBack.Report own() {
+        return client.find(
                         broker.ref().address(),
                         new GetWayBack(),
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                         GetWayBack.Report::decode)
                 .orElseThrow(
                         () -> AdminException.rejected(broker + " runs Pharos before 1.4; upgrade it, or drain it"));
+    }
+
+    private Report report(boolean acceptsLosses) {
+        GetWayBack.Report own = own();
         List<String> steps = new ArrayList<>();
         List<String> losses = textsOf(own, GetWayBack.Kind.LOSS);
         Scope cluster = new Scope(broker.ref().cluster(), List.of());
@@ -116,6 +126,7 @@ public final class GoingBack {
                 members.missing(cluster).stream().map(RosterEntry::name).toList(),
                 " first");
         losses.addAll(ClusterCatalog.risksOfRemoving(members, broker.name()));
+        losses.addAll(lossesOfVersion());
         List<String> lanes = lanes();
         add(steps, "delete the lanes ", lanes, ", which hands their messages back");
         add(losses, "the lanes ", lanes.stream().filter(this::isRunning).toList(), " have consumers; stop them");
@@ -132,6 +143,36 @@ public final class GoingBack {
         }
         textsOf(own, GetWayBack.Kind.STEP).forEach(what -> steps.add("at the stop, hand over " + what));
         return new Report(broker.name(), ready, steps, pending, losses, differences(own));
+    }
+
+    /** Each major version ignores the other's access control, and would admit everybody. */
+    private List<String> lossesOfVersion() {
+        List<String> losses = new ArrayList<>();
+        if (apacheVersion == null) {
+            return losses;
+        }
+        KeyValues config = broker.config();
+        if (apacheVersion == 4) {
+            if (config.isTrue("authenticationEnabled")) {
+                losses.add("the users, because version 4 ignores authenticationEnabled; go back to version 5");
+            }
+            if (broker.runtime().stats().number("timerCongestNum") > 0) {
+                losses.add(
+                        "the timed messages, because version 4 has no timers; wait for them, or use 'pharos drain --handover'");
+            }
+            add(
+                    losses,
+                    "the batch topics ",
+                    broker.topics().values().stream()
+                            .filter(TopicType::isBatched)
+                            .map(TopicConfig::name)
+                            .toList(),
+                    ", whose queues version 4 cannot read; delete them, or go back to version 5");
+        } else if (config.isTrue("aclEnable") && !config.isTrue("authenticationEnabled")) {
+            losses.add(
+                    "the accounts of ACL 1.0, because version 5.5 ignores aclEnable; create users with 'pharos acl import'");
+        }
+        return losses;
     }
 
     private List<String> differences(GetWayBack.Report own) {
@@ -199,8 +240,10 @@ public final class GoingBack {
             progress.accept("Fenced " + broker.name() + ".");
         }
         broker.call(new PrepareWayBack(true));
-        if (!wasFenced && broker.topics().values().stream().anyMatch(LiteTopics::isParent)) {
-            progress.accept("Waiting until the producers of lite topics have left.");
+        if (!wasFenced
+                && broker.topics().values().stream()
+                        .anyMatch(topic -> LiteTopics.isParent(topic) || TopicType.isBatched(topic))) {
+            progress.accept("Waiting until the producers of lite and batch topics have left.");
             client.poller().sleep(QUIET_PERIOD);
         }
         long startNanos = client.clock().monotonicNanos();
@@ -240,12 +283,18 @@ public final class GoingBack {
 
     /** Lets the group go on with Pharos. A fence that somebody else has set stays. */
     public void abort() {
-        broker.call(new PrepareWayBack(false));
-        if (fences.list(client.nameServers()).value().stream()
-                .anyMatch(fence ->
-                        fence.isOn(broker.name(), null) && fence.reason().equals(FENCE))) {
+        // Apache RocketMQ's name server keeps no reason, so its stop of writes counts as this command's while the group
+        // is prepared.
+        boolean mayBeWiped =
+                client.gather(client.nameServers(), fences::fencesOf).value().containsValue(Optional.empty())
+                        && own().prepared();
+        if (mayBeWiped
+                || fences.list(client.nameServers()).value().stream()
+                        .anyMatch(fence -> fence.isOn(broker.name(), null)
+                                && fence.reason().equals(FENCE))) {
             requireSuccess(new OrderedStops(client).liftFence(broker.name(), null));
         }
+        broker.call(new PrepareWayBack(false));
     }
 
     private static void requireSuccess(List<Outcome> outcomes) {

@@ -71,6 +71,7 @@ public final class AdminClient implements AutoCloseable {
     private final Map<Thread, CallInterceptor> interceptors = new ConcurrentHashMap<>();
 
     private final Map<String, NameServerFault> faults = new ConcurrentHashMap<>();
+    private final SilentNameServers silent = new SilentNameServers();
     private volatile boolean hasResponse;
     private volatile boolean isInOtherNetwork;
     private volatile Set<String> leftOut = Set.of();
@@ -392,6 +393,12 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private Command exchange(String address, Request request) {
+        return nameServers().contains(address)
+                ? silent.call(address, request, sent -> await(address, sent))
+                : await(address, request);
+    }
+
+    private Command await(String address, Request request) {
         try {
             Command response =
                     stalls == null ? send(address, request).get() : stalls.call(address, () -> send(address, request));

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = "Writes a broker's users with their secrets and rights to a file, for 'pharos acl import'.",
-        footer = "Pharos reveals secrets only to the servers' own credential, innerClientAuthenticationCredentials.")
+        footer = "Pharos reveals secrets only to the servers' own credential.")
 final class AclExportCommand extends ClientCommand {
     @Parameters(paramLabel = "FILE", description = "It is replaced, and only its owner can read it.")
     private Path file = Path.of("");
@@ -37,9 +37,12 @@ final class AclExportCommand extends ClientCommand {
         }
         List<UserDetails> users = new ArrayList<>();
         for (UserDetails user : BrokerUsers.of(members().broker(broker)).export()) {
-            users.add(SealedSecrets.open(user, signer)
-                    .orElseThrow(() -> AdminException.rejected("the secret of " + user.name()
-                            + " is encrypted for the servers; sign with their innerClientAuthenticationCredentials")));
+            users.add(
+                    SealedSecrets.open(user, signer)
+                            .orElseThrow(
+                                    () -> AdminException.rejected(
+                                            "the secret of " + user.name()
+                                                    + " is encrypted for the servers; sign with their credentialsFile or innerClientAuthenticationCredentials")));
         }
         if (users.isEmpty()) {
             return fail(broker + " has no users; ACL 1.0 accounts stay in their plain_acl.yml");

@@ -1,14 +1,8 @@
 package io.pharos.app.internal.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.core.JsonToken;
 import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.json.Json;
-import io.pharos.server.access.Credentials;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
+import io.pharos.server.config.internal.SecretKeys;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Finds a user's secret in the content of a file or variable. */
@@ -42,28 +36,14 @@ public final class SecretText {
     }
 
     private static String inCredentials(String text, String user) {
-        byte[] bytes = text.getBytes(UTF_8);
-        Credentials.Entry entry;
+        Optional<String> secret;
         try {
-            entry = Credentials.parse(bytes).find(user);
+            secret = SecretKeys.secretIn(text, user);
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException(
                     "give only the secret, or a file that --save wrote; " + invalid.getMessage(), invalid);
         }
-        if (entry == null) {
-
-            throw new IllegalArgumentException("it is not a file that --save wrote for " + Quoted.bounded(user));
-        }
-        // A credential does not show its secret, so the text is read again.
-        return Json.readStart("credentials", bytes, json -> {
-            Map<String, String> members = new HashMap<>();
-            while (json.nextToken() != JsonToken.END_OBJECT || !user.equals(members.get("accessKey"))) {
-                if (json.currentToken() == JsonToken.VALUE_STRING
-                        && json.getParsingContext().inObject()) {
-                    members.put(json.currentName(), json.getText());
-                }
-            }
-            return Objects.requireNonNull(members.get("secretKey"));
-        });
+        return secret.orElseThrow(
+                () -> new IllegalArgumentException("it is not a file that --save wrote for " + Quoted.bounded(user)));
     }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,14 +41,23 @@ public final class GoBackCommand extends DestructiveCommand {
             description = "How long it waits for consumers. Default: 30m.")
     private Duration deadline = Duration.ofMinutes(30);
 
+    @Option(
+            names = "--apache-version",
+            paramLabel = "4|5",
+            description = "Also refuses what this major version of Apache RocketMQ would lose.")
+    private @Nullable Integer apacheVersion;
+
     @Override
     protected int run() throws IOException, InterruptedException {
+        if (apacheVersion != null && apacheVersion != 4 && apacheVersion != 5) {
+            throw usage("--apache-version must be 4 or 5");
+        }
         if (dryRun && abort) {
             throw usage("--dry-run and --abort exclude each other");
         }
         BrokerClient master = members().broker(broker);
         broker = master.name();
-        GoingBack wayBack = new GoingBack(master);
+        GoingBack wayBack = new GoingBack(master, apacheVersion);
         if (wayBack.runsApache()) {
             return abort
                     ? fail(broker + " runs Apache RocketMQ; the manual says how to take its store over")

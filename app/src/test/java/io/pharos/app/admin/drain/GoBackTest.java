@@ -53,6 +53,11 @@ class GoBackTest {
 
             cluster.ok("topic delete kept -y");
             assertThat(cluster.ok("go-back a --dry-run")).doesNotContain("loss:");
+            cluster.ok("produce jobs later --delay 1h");
+            assertThat(cluster.run("go-back a --dry-run --apache-version 4").out()
+                            + cluster.run("go-back b --dry-run --apache-version 4")
+                                    .out())
+                    .contains("loss: the timed messages, because version 4");
             cluster.stopBroker("b");
             await().untilAsserted(() -> assertThat(
                             cluster.expect(1, "go-back a --dry-run").out())

@@ -194,8 +194,8 @@ public final class GroupSettings implements StateComponent, MasterService {
     @Override
     public WayBack wayBack() {
         return WayBack.ends(
-                "Run-time settings",
-                "The stop appends them to the configuration file. Keys that only Pharos has are ignored.");
+                "Settings",
+                "The stop appends them to the configuration file, with the keys that only Apache RocketMQ needs.");
     }
 
     @Override

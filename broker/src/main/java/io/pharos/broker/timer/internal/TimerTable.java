@@ -100,7 +100,7 @@ public final class TimerTable implements StateComponent, Closeable {
     public WayBack wayBack() {
         return WayBack.resumes(
                 "Timed messages",
-                "The stop hands them over, and Apache RocketMQ 5 delivers them up to a second late. Version 4 has no timers, so use 'pharos drain --handover' for it.");
+                "The stop hands them over, and Apache RocketMQ 5 delivers them up to a second late. Version 4 has no timers.");
     }
 
     @Override

@@ -2,15 +2,18 @@ package io.pharos.server.config.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonToken;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.json.Json;
+import io.pharos.server.access.Credentials;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration keys whose value is a name and a secret in JSON. */
@@ -27,6 +30,28 @@ public final class SecretKeys {
         public String toString() {
             return name;
         }
+    }
+
+    /**
+     * The secret of an access key in the text of a credentials file. A parsed credential does not show it.
+     *
+     * @throws IllegalArgumentException if the text is no credentials file
+     */
+    public static Optional<String> secretIn(String credentials, String accessKey) {
+        byte[] bytes = credentials.getBytes(UTF_8);
+        if (Credentials.parse(bytes).find(accessKey) == null) {
+            return Optional.empty();
+        }
+        return Json.readStart("credentials", bytes, json -> {
+            Map<String, String> members = new HashMap<>();
+            while (json.nextToken() != JsonToken.END_OBJECT || !accessKey.equals(members.get("accessKey"))) {
+                if (json.currentToken() == JsonToken.VALUE_STRING
+                        && json.getParsingContext().inObject()) {
+                    members.put(json.currentName(), json.getText());
+                }
+            }
+            return Optional.ofNullable(members.get("secretKey"));
+        });
     }
 
     /** Whether a name server, and its controller, require signatures on the broker plane. */

@@ -31,6 +31,7 @@ import io.pharos.protocol.internal.access.ListUsers;
 import io.pharos.protocol.internal.access.PutAcl;
 import io.pharos.protocol.internal.access.RotateSecret;
 import io.pharos.protocol.internal.access.UserRequest;
+import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
@@ -89,7 +90,14 @@ public final class AccessFeature implements Feature {
         broker.state(users.component());
         broker.wayBack(users.component()
                 .wayBack()
-                .statedIf(() -> AccessKeys.authenticates(context.config().get())));
+                .statedIf(() -> AccessKeys.authenticates(context.config().get()))
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> AccessKeys.authenticates(context.config().get())
+                                        && context.config().get().get(AccessKeys.REPORT_ONLY)
+                                ? List.of(
+                                        "the requests that only accessReportOnly=true admits; see 'pharos acl denials', and end that mode")
+                                : List.of()));
         Stream<RequestDescriptor<?>> changes = Stream.<RequestSpec<?>>of(
                         UserRequest.CREATE,
                         UserRequest.UPDATE,

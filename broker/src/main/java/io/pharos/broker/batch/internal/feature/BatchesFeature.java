@@ -7,7 +7,6 @@ import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.message.internal.SendChecks;
 import io.pharos.broker.message.internal.SendStage;
-import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.TopicCheck;
@@ -51,10 +50,6 @@ public final class BatchesFeature implements Feature, BatchPolicy, SendStage {
                 .open("unpacked_batches", MemoryBudget.Kind.TRANSIENT, 1)
                 .countBy(storage.store()::unpackedBatchBytes);
         broker.sendStage(this);
-        broker.wayBack(WayBack.shared(
-                        "Batch topics",
-                        "Only Java clients of 5.0 or later unpack their batches, so let other consumers catch up first.")
-                .naming(() -> WayBack.names(topics.all(), TopicType::isBatched)));
         broker.extend(TopicDefaults.class, this::withDefaultType);
         broker.extend(TopicCheck.class, this::check);
     }

@@ -11,6 +11,7 @@ import io.pharos.broker.handler.ConfigHandlers;
 import io.pharos.broker.registration.internal.feature.NameServers;
 import io.pharos.broker.replica.internal.feature.ReplicationFeature;
 import io.pharos.broker.request.internal.Action;
+import io.pharos.broker.settings.internal.ApacheSettings;
 import io.pharos.broker.settings.internal.GroupSettings;
 import io.pharos.broker.settings.internal.LiveConfig;
 import io.pharos.broker.settings.internal.SettingsFile;
@@ -49,19 +50,7 @@ public final class SettingsFeature implements Feature {
     @Override
     public void contribute(Contributions broker) {
         broker.state(shared);
-        SettingsFile file = new SettingsFile(config.store());
-        broker.wayBack(shared.wayBack()
-                .checking(
-                        GetWayBack.Kind.STEP,
-                        () -> WayBack.phrase(
-                                "the run-time settings ", file.isWritable() ? file.missing() : List.of(), ""))
-                .checking(
-                        GetWayBack.Kind.LOSS,
-                        () -> WayBack.phrase(
-                                "the run-time settings ",
-                                file.isWritable() ? List.of() : file.missing(),
-                                ", because the broker cannot write to a configuration file; add them to it"))
-                .handingOver(file::write));
+        declareWayBack(broker);
         broker.masterService(shared);
         // A slave forwards the keys of the group, and applies those of its machine.
         RequestTable.Builder table = broker.requests(
@@ -79,6 +68,39 @@ public final class SettingsFeature implements Feature {
         broker.runtimeInfo(() -> changedKeys.isEmpty()
                 ? Map.of()
                 : Map.of(RuntimeKeys.CHANGED_SETTINGS, String.join("\n", changedKeys)));
+    }
+
+    private void declareWayBack(Contributions broker) {
+        SettingsFile file = new SettingsFile(config.store());
+        String readOnly = ", because the broker cannot write to a configuration file; add them to it";
+        broker.wayBack(shared.wayBack()
+                .checking(
+                        GetWayBack.Kind.STEP,
+                        () -> WayBack.phrase(
+                                "the run-time settings ", file.isWritable() ? file.missingUpdates() : List.of(), ""))
+                .checking(
+                        GetWayBack.Kind.STEP,
+                        () -> WayBack.phrase(
+                                "the settings ",
+                                file.isWritable() ? file.missingRequired() : List.of(),
+                                ", which Apache RocketMQ needs"))
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> WayBack.phrase(
+                                "the run-time settings ",
+                                file.isWritable() ? List.of() : file.missingUpdates(),
+                                readOnly))
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> WayBack.phrase(
+                                "the settings that Apache RocketMQ needs, ",
+                                file.exists() && !file.isWritable() ? file.missingRequired() : List.of(),
+                                readOnly))
+                .handingOver(file::write));
+        broker.wayBack(WayBack.ends(
+                        "Allow lists, `credentialsFile` and TLS",
+                        "They are ignored, except for the servers' credential. Set TLS by system properties.")
+                .naming(() -> new ApacheSettings(config.get()).ignoredProtections()));
     }
 
     private void warnIfReadOnly() {
