@@ -14,6 +14,7 @@ import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.request.internal.Authorization;
 import io.pharos.broker.request.internal.RequestDescriptor;
 import io.pharos.broker.request.internal.Stage;
+import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
@@ -49,6 +50,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,16 +90,7 @@ public final class AccessFeature implements Feature {
     public void contribute(Contributions broker) {
         access.extensionPoints().forEach(broker::extensionPoint);
         broker.state(users.component());
-        broker.wayBack(users.component()
-                .wayBack()
-                .statedIf(() -> AccessKeys.authenticates(context.config().get()))
-                .checking(
-                        GetWayBack.Kind.LOSS,
-                        () -> AccessKeys.authenticates(context.config().get())
-                                        && context.config().get().get(AccessKeys.REPORT_ONLY)
-                                ? List.of(
-                                        "the requests that only accessReportOnly=true admits; see 'pharos acl denials', and end that mode")
-                                : List.of()));
+        broker.wayBack(wayBack());
         Stream<RequestDescriptor<?>> changes = Stream.<RequestSpec<?>>of(
                         UserRequest.CREATE,
                         UserRequest.UPDATE,
@@ -147,6 +140,21 @@ public final class AccessFeature implements Feature {
         if (access.isEnabled() || access.allowsWeakerAccess()) {
             broker.onStart(() -> context.background().every(REFRESH_PERIOD, () -> refresh(broker.pool(Pool.ADMIN))));
         }
+    }
+
+    private WayBack wayBack() {
+        BooleanSupplier authenticates =
+                () -> AccessKeys.authenticates(context.config().get());
+        return users.component()
+                .wayBack()
+                .statedIf(authenticates)
+                .checking(
+                        GetWayBack.Kind.LOSS,
+                        () -> authenticates.getAsBoolean()
+                                        && context.config().get().get(AccessKeys.REPORT_ONLY)
+                                ? List.of(
+                                        "the requests that only accessReportOnly=true admits; see 'pharos acl denials', and end that mode")
+                                : List.of());
     }
 
     private void warnOfApacheUsers() {
