@@ -78,6 +78,7 @@ declare namespace Api {
         complete: boolean;
         producedPerSecond: number | null;
         deliveredPerSecond: number | null;
+        consumedPerSecond: number | null;
         retriesPerSecond: number;
         deadLettersPerSecond: number;
         lag: number | null;
@@ -165,6 +166,24 @@ declare namespace Api {
         holder: string | null;
         waiting: number;
     };
+    type RetryOverride = { clientId: string; maxRetries: number | null; delays: string | null; retriesUnseen: boolean };
+    type RetryPolicy = {
+        maxRetries: number;
+        backoff: string | null;
+        limitsApacheClients: boolean;
+        overrides: RetryOverride[];
+    };
+    type Failing = {
+        messageId: string;
+        topic: string;
+        broker: string;
+        key: string | null;
+        attempt: number;
+        failed: string;
+        next: string;
+        waiting: number;
+        cause: string | null;
+    };
     type Group = {
         name: string;
         attributes: Record<string, string>;
@@ -181,6 +200,8 @@ declare namespace Api {
         leftTopics: { topic: string; unconsumed: number }[];
         lanes: Lane[];
         pausedLanes: string[];
+        retryPolicy: RetryPolicy;
+        failing: Failing[];
         atRisk: Risk[];
         deadLetters: Letters | null;
     };

@@ -20,6 +20,8 @@ import io.pharos.broker.group.Groups;
 import io.pharos.broker.group.internal.feature.GroupsFeature;
 import io.pharos.broker.group.internal.feature.PauseFeature;
 import io.pharos.broker.handler.internal.feature.AdministrationFeature;
+import io.pharos.broker.handler.internal.feature.EarlierRetries;
+import io.pharos.broker.handler.internal.feature.FailuresFeature;
 import io.pharos.broker.handler.internal.feature.LossesFeature;
 import io.pharos.broker.handler.internal.feature.MemberConflictsFeature;
 import io.pharos.broker.handler.internal.feature.ProgressFeature;
@@ -264,7 +266,8 @@ final class BrokerFeatures {
                         new LaneTraces(consumers.lanes),
                         consumers.pull.filters(),
                         context.clock()),
-                traces));
+                traces,
+                features.feature(FailuresFeature.class)::find));
         return new Pops(frontEnds, lite.progress(), pops.service().unfinishedKeys());
     }
 
@@ -330,7 +333,10 @@ final class BrokerFeatures {
                 consumers.progress,
                 pops,
                 sources.owed()));
-        features.add(new StallsFeature(context, storage.role(), repairs));
+        features.add(new FailuresFeature(context, state.topics, state.stats.failures(), repairs));
+        var earlier = new EarlierRetries(
+                pops.service(), state.stats.failures().recent(), state.offsets.ages(context.clock()));
+        features.add(new StallsFeature(context, storage.role(), repairs, earlier));
         features.add(new LossesFeature(
                 storage, features.feature(RetentionFeature.class).policy(), repairs, context.clock()));
     }

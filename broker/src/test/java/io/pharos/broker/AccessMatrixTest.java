@@ -60,9 +60,12 @@ import io.pharos.protocol.internal.catalog.ResolveConflict;
 import io.pharos.protocol.internal.group.DeleteGroups;
 import io.pharos.protocol.internal.group.DeleteTopics;
 import io.pharos.protocol.internal.group.DropDeadLetters;
+import io.pharos.protocol.internal.group.GetFailures;
 import io.pharos.protocol.internal.group.GetResentLetters;
+import io.pharos.protocol.internal.group.GetRetryStatus;
 import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.protocol.internal.group.PurgeTopic;
+import io.pharos.protocol.internal.group.ReportFailures;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.LiteSubscription;
@@ -361,6 +364,11 @@ class AccessMatrixTest {
                         LiteSubscription.Action.PARTIAL_ADD, "client-other", group, topic, List.of("a"), null))),
                 new PurgeTopic(topic, PurgeTopic.ALL, false, List.of()),
                 new GetBlockedKeys(group, topic, null),
+                new GetFailures(group, topic),
+                new ReportFailures(
+                        group,
+                        new ReportFailures.Report(
+                                new GetRetryStatus.Member("c", null, null, false), List.of(), List.of(), List.of())),
                 new ExchangeSlots(topic, 0, group, null, null),
                 new FindEarlierSends(topic, List.of()),
                 new GetLiteBacklog(topic, group, "a"),

@@ -59,6 +59,9 @@ final class Exemptions {
                     GET_CONSUMER_CONNECTION_LIST GET_ALL_PRODUCER_INFO QUERY_ASSIGNMENT GET_STALLS
                     SET_MESSAGE_REQUEST_MODE GET_ALL_MESSAGE_REQUEST_MODE LIST_GROUP_LAGS GET_LOSSES GET_QUEUE_HOLDERS
                     """),
+            entry(
+                    "Views of failing messages, which are lost at a failover",
+                    "REPORT_FAILURES GET_FAILURES GET_RETRY_STATUS"),
             entry("Filters", "CHECK_CLIENT_CONFIG"),
             entry("Discarded transactions", "RESUME_CHECK_HALF_MESSAGE"),
             entry("Replies", "SEND_REPLY_MESSAGE SEND_REPLY_MESSAGE_V2 PUSH_REPLY_MESSAGE_TO_CLIENT"),

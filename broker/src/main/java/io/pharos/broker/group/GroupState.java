@@ -159,7 +159,8 @@ final class GroupState implements StateComponent {
     @Override
     public WayBack wayBack() {
         return WayBack.shared(
-                "Consumer groups", "They stay, without the records of Spring declarations (`pharosDeclared`).");
+                "Consumer groups",
+                "They stay, without the records of Spring declarations (`pharosDeclared`). A retry policy no longer binds remoting clients.");
     }
 
     @Override

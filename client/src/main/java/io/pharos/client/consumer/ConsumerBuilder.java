@@ -274,8 +274,8 @@ public final class ConsumerBuilder {
     }
 
     /**
-     * A listener's dead letters name its last exception in the property {@link ReceivedMessage#FAILURE_CAUSE}. Everyone
-     * who may read the dead letters can then read the exception's message.
+     * A listener's dead letters name its last exception in the property {@link ReceivedMessage#FAILURE_CAUSE}. Tools
+     * also show it while a message is retried. Everyone who may read the message can then read the exception's text.
      */
     public ConsumerBuilder recordFailureCause() {
         recordsCause = true;

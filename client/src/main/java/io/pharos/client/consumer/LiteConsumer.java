@@ -4,6 +4,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.lite.ChangeLiteSubscriptions;
 import io.pharos.protocol.internal.lite.LiteSubscription;
@@ -137,7 +138,7 @@ public final class LiteConsumer implements AutoCloseable {
 
     /** As {@link #changeInvisibleTime}, but the next delivery does not count as a retry. It slows down one name. */
     public void suspend(PoppedMessage message, Duration time) {
-        pops.changeInvisibleTime(message, time, true);
+        Futures.join(pops.change(message, time, true, ExtFields.EMPTY));
     }
 
     private synchronized void syncIfIdle() {

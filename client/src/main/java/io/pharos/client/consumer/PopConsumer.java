@@ -25,10 +25,12 @@ import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.keys.KeyRuns;
 import io.pharos.protocol.internal.message.InnerBatch;
+import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.message.MessageRecord;
@@ -71,7 +73,7 @@ public final class PopConsumer implements AutoCloseable {
     private final ConsumerSettings settings;
     private final Rpc rpc;
     private final @Nullable String liteClientId;
-    private final PopRequests requests;
+    final PopRequests requests;
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
     private final AtomicInteger rotation = new AtomicInteger();
@@ -334,12 +336,7 @@ public final class PopConsumer implements AutoCloseable {
 
     /** Sets when a message is delivered again, counted from now: later to keep working on it, or sooner to retry it. */
     public void changeInvisibleTime(PoppedMessage message, Duration invisibleTime) {
-        changeInvisibleTime(message, invisibleTime, false);
-    }
-
-    /** {@code suspend} keeps the next delivery from counting as a retry. */
-    void changeInvisibleTime(PoppedMessage message, Duration invisibleTime, boolean suspend) {
-        Futures.join(change(message, invisibleTime, suspend));
+        Futures.join(changeInvisibleTimeAsync(message, invisibleTime));
     }
 
     /**
@@ -347,7 +344,7 @@ public final class PopConsumer implements AutoCloseable {
      * future completes on a network thread, which must not be blocked.
      */
     public CompletableFuture<Void> changeInvisibleTimeAsync(PoppedMessage message, Duration invisibleTime) {
-        return change(message, invisibleTime, false);
+        return change(message, invisibleTime, false, ExtFields.EMPTY);
     }
 
     /** False if a broker may count the delivery of a message that is given back. */
@@ -355,11 +352,13 @@ public final class PopConsumer implements AutoCloseable {
         return plainBrokers.isEmpty();
     }
 
-    CompletableFuture<Void> change(PoppedMessage message, Duration invisibleTime, boolean suspend) {
+    /** {@code suspend} keeps the next delivery from counting as a retry. {@code failure} has further header fields. */
+    CompletableFuture<Void> change(PoppedMessage message, Duration invisibleTime, boolean suspend, ExtFields failure) {
         long millis = invisibleTime.isZero()
                 ? 0
                 : Arguments.duration("invisibleTime", invisibleTime).toMillis();
-        return track(call(message, new ChangeInvisibleTime(deliveryOf(message), millis, suspend))
+        Request request = new ChangeInvisibleTime(deliveryOf(message), millis, suspend);
+        return track(call(message, Networks.withFields(request, failure))
                 .thenAccept(response -> message.renew(
                         ChangeInvisibleTime.Answer.from(response.ext()).renew(message.receipt()))));
     }

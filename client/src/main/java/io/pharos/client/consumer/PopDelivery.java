@@ -4,6 +4,10 @@ import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.group.GetRetryStatus;
+import io.pharos.protocol.internal.group.ReportFailures;
+import io.pharos.protocol.internal.retry.RetryFields;
 import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
@@ -72,6 +76,19 @@ final class PopDelivery {
         outcomes = new PopOutcomes(consumer, client.clock(), policy.invisibleTime(), this::requestFailed);
     }
 
+    /** Notifies the brokers of the settings that override the group's policy, if there are any. Does not block. */
+    void reportSettings() {
+        GetRetryStatus.Member member = policy.rules().describe(consumer.requests.clientId(), RetryRules.Way.POP);
+        if (!member.followsPolicy()) {
+            try {
+                var unused = consumer.callAll(new ReportFailures(
+                        settings.group(), new ReportFailures.Report(member, List.of(), List.of(), List.of())));
+            } catch (PharosException unavailable) {
+                LOG.debug("retry settings not reported", unavailable);
+            }
+        }
+    }
+
     /** Starts the invisible time of all messages in process again. The future never fails. */
     CompletableFuture<Void> renew() {
         return leases.renewAll();
@@ -123,7 +140,7 @@ final class PopDelivery {
     CompletableFuture<Void> uncount(List<PoppedMessage> messages) {
         return Futures.all(messages.stream()
                 .map(message -> CompletableFuture.completedFuture(message)
-                        .thenCompose(same -> consumer.change(message, policy.invisibleTime(), true))
+                        .thenCompose(same -> consumer.change(message, policy.invisibleTime(), true, ExtFields.EMPTY))
                         .exceptionally(failure -> {
                             requestFailed("protection of a last attempt", failure);
                             return null;
@@ -207,7 +224,7 @@ final class PopDelivery {
                 Redelivery redelivery = blocked.get(next.message().queue());
                 if (redelivery != null || !(isRun || workers.isDelivering())) {
                     // After a pause, a stop or a failed acknowledgment, it returns at once, without using a retry.
-                    redeliver(next, redelivery == null ? Redelivery.AT_ONCE : redelivery);
+                    redeliver(next, redelivery == null ? Redelivery.AT_ONCE : redelivery, ExtFields.EMPTY);
                 } else if (!call(List.of(next))) {
                     return;
                 }
@@ -278,7 +295,7 @@ final class PopDelivery {
 
         private void failed(PoppedMessage popped, Failure failure) {
             RetryRules rules = policy.rules();
-            RetryPolicy group = rules.needsPolicy(false)
+            RetryPolicy group = rules.needsPolicy(RetryRules.Way.POP)
                     ? policies.on(popped.receipt().brokerName(), request -> consumer.call(popped, request))
                             .join()
                     : RetryPolicy.DEFAULT;
@@ -286,16 +303,16 @@ final class PopDelivery {
             Duration delay = rules.popDelay(group, popped.message().retries());
             if (rules.outages().include(failure)
                     && (popped.isLastAttempt() || Outages.keepsCount(popped.message(), limit))) {
-                retry(popped, delay, false);
+                retry(popped, failure, delay, false);
             } else if ((popped.isLastAttempt() || failure.isFinal(popped.message(), limit))
                     && tryDeadLetter(popped, failure)) {
                 acknowledge(List.of(popped));
             } else {
-                retry(popped, delay, true);
+                retry(popped, failure, delay, true);
             }
         }
 
-        private void retry(PoppedMessage failed, Duration backoff, boolean counts) {
+        private void retry(PoppedMessage failed, Failure failure, Duration backoff, boolean counts) {
             if (isRun) {
                 giveBackRest();
             }
@@ -305,13 +322,17 @@ final class PopDelivery {
             } else if (!counts) {
                 delay = Outages.stretch(delay, failed.message(), client.clock().wallMillis());
             }
-            redeliver(failed, new Redelivery(delay, counts));
+            ExtFields.Builder report = RetryFields.ofFailure(
+                    failed.message().messageId(),
+                    policy.rules().causeOf(failure.cause()),
+                    settings.mode() == ConsumerSettings.Mode.ORDERED);
+            redeliver(failed, new Redelivery(delay, counts), report.build());
         }
 
-        private void redeliver(PoppedMessage message, Redelivery redelivery) {
+        private void redeliver(PoppedMessage message, Redelivery redelivery, ExtFields failure) {
             leases.release(message);
-            Duration delay = redelivery.delay();
-            (redelivery.counts() ? outcomes.retry(message, delay) : outcomes.giveBack(message, delay)).join();
+            outcomes.retry(message, redelivery.delay(), redelivery.counts(), failure)
+                    .join();
         }
 
         /** In an ordered queue, the next call must wait for the acknowledgment. */

@@ -4,6 +4,7 @@ import io.pharos.base.Scheduler;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.internal.group.ReportFailures;
 import io.pharos.protocol.internal.keys.KeyRuns;
 import io.pharos.remoting.LogLimiter;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class PopDispatcher implements Dispatcher {
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile Scheduler.Cancellation renewals = () -> {};
     private volatile Scheduler.Cancellation returns = () -> {};
+    private volatile Scheduler.Cancellation reports = () -> {};
     private boolean closed;
 
     /** The last message that was started alone. Used by the popping thread. */
@@ -81,6 +83,8 @@ final class PopDispatcher implements Dispatcher {
             delivery.giveBackWaiting(MAX_PREFETCH_WAIT);
             delivery.repeatFailedRequests();
         });
+        delivery.reportSettings();
+        reports = client.scheduler().every(ReportFailures.SETTINGS_PERIOD, delivery::reportSettings);
         Thread thread = new Thread(this::run, "pharos-pop-" + groupName);
         thread.setDaemon(false);
         thread.start();
@@ -283,6 +287,7 @@ final class PopDispatcher implements Dispatcher {
         } finally {
             renewals.cancel();
             returns.cancel();
+            reports.cancel();
             calls.close();
             delivery.repeatFailedRequests();
             consumer.close();

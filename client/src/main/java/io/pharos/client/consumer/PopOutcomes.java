@@ -2,6 +2,7 @@ package io.pharos.client.consumer;
 
 import io.pharos.base.Clock;
 import io.pharos.client.internal.Futures;
+import io.pharos.protocol.frame.ExtFields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,13 +38,14 @@ final class PopOutcomes {
         return send("acknowledgment", () -> consumer.acknowledge(message, false));
     }
 
-    CompletableFuture<Boolean> retry(PoppedMessage message, Duration delay) {
-        return send("retry", () -> consumer.change(message, delay, false));
+    /** {@code failure} has the header fields that report it; none for a message that only waits for a failed one. */
+    CompletableFuture<Boolean> retry(PoppedMessage message, Duration delay, boolean counts, ExtFields failure) {
+        return send(counts ? "retry" : "return of a message", () -> consumer.change(message, delay, !counts, failure));
     }
 
     /** The next delivery, after the delay, does not count as a retry. */
     CompletableFuture<Boolean> giveBack(PoppedMessage message, Duration delay) {
-        return send("return of a message", () -> consumer.change(message, delay, true));
+        return retry(message, delay, false, ExtFields.EMPTY);
     }
 
     /** Makes one more attempt for each request that has failed. */

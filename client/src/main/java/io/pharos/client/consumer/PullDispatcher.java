@@ -1,5 +1,6 @@
 package io.pharos.client.consumer;
 
+import io.pharos.base.Scheduler;
 import io.pharos.client.error.ClientInterruptedException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Arguments;
@@ -31,6 +32,7 @@ final class PullDispatcher implements Dispatcher {
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
 
     private int started;
+    private volatile Scheduler.Cancellation reporting = () -> {};
 
     /** The calls without an outcome. Guarded by the consumer's guard. */
     private int openCalls;
@@ -86,6 +88,7 @@ final class PullDispatcher implements Dispatcher {
         });
         calls.limit.onRaise(() -> context.guard.run(() -> addOpenCalls(0)));
         calls.start();
+        reporting = context.guard.every(FailureReports.PERIOD, retries.reports::flush);
     }
 
     private void startWorker() {
@@ -174,6 +177,7 @@ final class PullDispatcher implements Dispatcher {
     @Override
     public void close() {
         member.close();
+        reporting.cancel();
         calls.close();
         workers.forEach(worker -> worker.thread.interrupt());
     }

@@ -4,6 +4,7 @@ import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.PharosException;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendBack;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.refusal.KnownRemarks;
@@ -15,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,7 @@ final class Retries {
     private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
     private static final int DEAD_LETTER_LEVEL = -1;
     private static final Duration SEND_BACK_BACKOFF = Duration.ofSeconds(5);
+    private static final Pattern MILLIS = Pattern.compile("[0-9]{1,18}");
     private static final Duration MIN_TIMER = Duration.ofSeconds(1);
 
     private final ConsumerContext context;
@@ -34,6 +38,7 @@ final class Retries {
     private final RetryRules rules;
     private final GroupPolicies policies;
     private final boolean retriesLocally;
+    final FailureReports reports;
 
     Retries(ConsumerContext context, Assignment assignment, RetryRules rules) {
         this.context = context;
@@ -41,12 +46,13 @@ final class Retries {
         this.rules = rules;
         policies = new GroupPolicies(context.client.clock(), context.settings.group());
         retriesLocally = context.settings.broadcast() || context.settings.mode() == ConsumerSettings.Mode.ORDERED;
+        reports = new FailureReports(context, rules, retriesLocally);
     }
 
     /** Applies the outcome of one call; null acknowledges its messages. */
     void apply(List<Delivery> call, @Nullable Failure failure) {
         if (failure == null || failure.isSkipped()) {
-            call.forEach(this::acknowledge);
+            call.forEach(this::finish);
         } else if (failure.counts()) {
             failed(call.get(0), failure);
         } else {
@@ -66,6 +72,11 @@ final class Retries {
             }
         }
         return due;
+    }
+
+    private void finish(Delivery delivery) {
+        reports.finished(delivery);
+        acknowledge(delivery);
     }
 
     void acknowledge(Delivery delivery) {
@@ -89,9 +100,10 @@ final class Retries {
 
     private void failed(Delivery delivery, Failure failure) {
         MessageQueue queue = delivery.queue().id;
-        CompletableFuture<RetryPolicy> policy = rules.needsPolicy(retriesLocally)
-                ? policies.on(queue.brokerName(), request -> context.call(queue, request))
-                : CompletableFuture.completedFuture(RetryPolicy.DEFAULT);
+        CompletableFuture<RetryPolicy> policy =
+                rules.needsPolicy(retriesLocally ? RetryRules.Way.LOCAL : RetryRules.Way.SEND_BACK)
+                        ? policies.on(queue.brokerName(), request -> context.call(queue, request))
+                        : CompletableFuture.completedFuture(RetryPolicy.DEFAULT);
         if (policy.isDone()) {
             failed(delivery, failure, policy.join());
         } else {
@@ -109,26 +121,42 @@ final class Retries {
         }
         boolean exhausted = failure.isFinal(message, (long) limit + message.outageRetries);
         if (!delivery.isCurrent() || delivery.queue().revoked || (retriesLocally && !exhausted)) {
-            retryLocally(delivery, rules.localDelay(policy, message.retries()));
+            Duration delay = rules.localDelay(policy, message.retries());
+            if (retriesLocally && delivery.isCurrent()) {
+                reports.failed(delivery, failure.cause(), delay);
+            }
+            retryLocally(delivery, delay);
         } else if (settings.broadcast()) {
             LOG.error(
                     "broadcast message skipped after its last retry group=[{}] message=[{}]",
                     settings.group(),
                     delivery.message());
-            acknowledge(delivery);
+            finish(delivery);
         } else if (!retriesLocally && isOutage && Outages.keepsCount(message, limit)) {
             Duration wait = Outages.stretch(
                     rules.brokerDelay(policy, message.retries()),
                     message,
                     context.client.clock().wallMillis());
+            reports.failed(delivery, failure.cause(), wait);
             sendTimedRetry(delivery, message.retries(), wait, wait);
         } else if (exhausted && rules.recordsCause()) {
             sendDeadLetter(delivery, failure.cause());
         } else if (!exhausted && rules.backoff() != null) {
             Duration delay = rules.brokerDelay(policy, message.retries());
+            reports.failed(delivery, failure.cause(), delay);
             sendTimedRetry(delivery, message.retries() + 1, delay, delay);
+        } else if (exhausted) {
+            sendBack(delivery, DEAD_LETTER_LEVEL, limit, response -> {});
         } else {
-            sendBack(delivery, exhausted ? DEAD_LETTER_LEVEL : rules.delayLevel(), limit);
+            sendBack(delivery, rules.delayLevel(), limit, response -> report(delivery, failure, response));
+        }
+    }
+
+    /** The broker has chosen the delay. One that does not name it takes no reports, or has made a dead letter. */
+    private void report(Delivery delivery, Failure failure, Command response) {
+        String millis = response.ext().get(RetryFields.DELAY);
+        if (millis != null && MILLIS.matcher(millis).matches()) {
+            reports.failed(delivery, failure.cause(), Duration.ofMillis(Long.parseLong(millis)));
         }
     }
 
@@ -142,7 +170,7 @@ final class Retries {
                 response -> stored(delivery, true),
                 failure -> {
                     context.failed("dead letter with its cause", failure);
-                    sendBack(delivery, DEAD_LETTER_LEVEL, 0);
+                    sendBack(delivery, DEAD_LETTER_LEVEL, 0, response -> {});
                 });
     }
 
@@ -165,7 +193,7 @@ final class Retries {
             }
             context.failed("retry with its delay", failure);
             if (FetchProblems.isLasting(failure)) {
-                sendBack(delivery, RetryDelays.levelOf(DelayLevels.DEFAULT, delay), Integer.MAX_VALUE);
+                sendBack(delivery, RetryDelays.levelOf(DelayLevels.DEFAULT, delay), Integer.MAX_VALUE, response -> {});
                 return;
             }
             ended(delivery);
@@ -185,6 +213,7 @@ final class Retries {
 
     private void stored(Delivery delivery, boolean dead) {
         if (dead) {
+            reports.finished(delivery);
             LOG.warn(
                     "message moved to the dead-letter queue group=[{}] message=[{}]",
                     context.settings.group(),
@@ -207,13 +236,19 @@ final class Retries {
                 "true");
     }
 
-    private void sendBack(Delivery delivery, int level, int limit) {
+    private void sendBack(Delivery delivery, int level, int limit, Consumer<Command> onStored) {
         boolean dead = level == DEAD_LETTER_LEVEL;
         Request request = sendBackRequest(delivery.message(), level, limit);
-        context.guard.when(context.call(delivery.queue().id, request), response -> stored(delivery, dead), failure -> {
-            context.failed("send-back", failure);
-            retryLocally(delivery, SEND_BACK_BACKOFF);
-        });
+        context.guard.when(
+                context.call(delivery.queue().id, request),
+                response -> {
+                    onStored.accept(response);
+                    stored(delivery, dead);
+                },
+                failure -> {
+                    context.failed("send-back", failure);
+                    retryLocally(delivery, SEND_BACK_BACKOFF);
+                });
     }
 
     private void retryLocally(Delivery delivery, Duration delay) {

@@ -1,10 +1,12 @@
 package io.pharos.client.consumer;
 
 import io.pharos.protocol.internal.backoff.RetryBackoff;
+import io.pharos.protocol.internal.group.GetRetryStatus;
 import io.pharos.protocol.internal.retry.RetryDelays;
 import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,13 +27,46 @@ record RetryRules(
     private static final Duration LOCAL_DELAY = Duration.ofSeconds(1);
     private static final Backoff POP_BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofHours(2));
 
-    /** False if the group's policy cannot change the outcome of a failure. */
-    boolean needsPolicy(boolean retriesLocally) {
-        return maxRetries == null || !hasOwnDelay(retriesLocally);
+    /** How a listener retries. */
+    enum Way {
+        LOCAL,
+        SEND_BACK,
+        POP
     }
 
-    boolean hasOwnDelay(boolean retriesLocally) {
-        return backoff != null || (retriesLocally ? localDelay != null : delayLevel > 0);
+    /** False if the group's policy cannot change the outcome of a failure. */
+    boolean needsPolicy(Way way) {
+        return maxRetries == null || ownDelays(way) == null;
+    }
+
+    GetRetryStatus.Member describe(String clientId, Way way) {
+        return new GetRetryStatus.Member(clientId, maxRetries, ownDelays(way), false);
+    }
+
+    private @Nullable String ownDelays(Way way) {
+        if (backoff != null) {
+            return text(backoff.first()) + (backoff.first().equals(backoff.max()) ? "" : ".." + text(backoff.max()));
+        }
+        if (way == Way.LOCAL && localDelay != null) {
+            return text(localDelay);
+        }
+        return way == Way.SEND_BACK && delayLevel > 0 ? "level " + delayLevel : null;
+    }
+
+    private static String text(Duration delay) {
+        return delay.toMillis() < 1_000
+                ? delay.toMillis() + "ms"
+                : delay.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
+    }
+
+    /** Null unless the application records causes. */
+    @Nullable
+    String causeOf(Throwable failure) {
+        try {
+            return recordsCause ? RetryCopies.describe(failure) : null;
+        } catch (RuntimeException brokenMessage) {
+            return failure.getClass().getName();
+        }
     }
 
     int limit(RetryPolicy group) {

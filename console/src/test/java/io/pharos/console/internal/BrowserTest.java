@@ -357,11 +357,16 @@ class BrowserTest {
 
         open("/");
         page.locator("table").getByText(DemoShop.SHIPPING).click();
-        page.locator("tr:has-text('" + DemoShop.LATE_ORDER + "')")
+        // The exception is one click from the overview.
+        Locator failing = page.locator("tr:has(td.cause):has-text('" + DemoShop.LATE_ORDER + "')");
+        assertThat(failing).containsText("IllegalStateException: no carrier delivers to the postcode");
+        assertThat(page.locator(".retry-policy")).containsText("Backoff: 10s");
+        page.locator("tr:has(td.key):has-text('" + DemoShop.LATE_ORDER + "')")
                 .getByText(blocker)
                 .click();
         assertThat(page.locator("pre")).containsText("paid");
         assertThat(page.locator(".timeline")).containsText(DemoShop.SHIPPING);
+        assertThat(page.locator(".timeline")).containsText("no carrier delivers to the postcode");
 
         open("/");
         link("Consumer groups").click();
@@ -370,7 +375,8 @@ class BrowserTest {
         assertThat(button("Lag")).isInViewport(new LocatorAssertions.IsInViewportOptions().setRatio(1));
         page.setViewportSize(1280, 720);
         link(DemoShop.SHIPPING).click();
-        String since = page.locator(".banner.bad strong").innerText().replace("Making dead letters since ", "");
+        assertThat(page.locator(".banner.bad strong")).containsText("The last dead letter was made");
+        String since = page.locator(".banner.bad").innerText().replaceFirst("(?s).*The oldest is from (.{19}).*", "$1");
         link("Show their causes").click();
         assertThat(page.locator("tr.expandable").first()).containsText(since);
         assertThat(page.locator("td.cause").first()).containsText("the parcel weighs 42 kg");

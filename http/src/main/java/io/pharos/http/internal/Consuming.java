@@ -1,6 +1,7 @@
 package io.pharos.http.internal;
 
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.DeadLettering;
 import io.pharos.broker.frontend.internal.call.Brokers;
 import io.pharos.broker.frontend.internal.call.Handles;
 import io.pharos.broker.frontend.internal.call.Traces;
@@ -11,15 +12,23 @@ import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.retry.RetryDelays;
+import io.pharos.protocol.internal.retry.RetryFields;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /** The operations receive, ack and extend. Thread-safe. */
 final class Consuming {
@@ -99,24 +108,63 @@ final class Consuming {
         return new TopicPops(brokers, caller, false, terms, ordered ? terms.maxMessages() : request.max, null, null);
     }
 
+    /** The results of the failures follow those of the receipts. */
     CompletableFuture<Response> ack(Target target, ByteBuffer body, HttpCaller caller) {
-        return forEach(target, Requests.ack(body), text -> {
-            Handles.Receipt receipt = text.receipt();
-            return call(caller, receipt, receipt.ack())
-                    .thenRun(() -> traces.processed(caller, receipt, text.messageId(), true));
-        });
+        Requests.Ack request = Requests.ack(body);
+        request.requireOneOutcomeEach();
+        List<CompletableFuture<Response.Result>> results = new ArrayList<>();
+        for (String receipt : request.receipts) {
+            results.add(resultOf(
+                    target,
+                    receipt,
+                    text -> call(caller, text.receipt(), text.receipt().ack())
+                            .thenRun(() -> traces.processed(caller, text.receipt(), text.messageId(), true))));
+        }
+        for (Requests.Failure failure : request.failures) {
+            results.add(resultOf(
+                    target,
+                    failure.receipt,
+                    text -> fail(text, failure, caller)
+                            .thenRun(() -> traces.processed(caller, text.receipt(), text.messageId(), false))));
+        }
+        int acks = request.receipts.size();
+        return respond(results, i -> i < acks ? "receipts[" + i + "]" : "failures[" + (i - acks) + "]");
+    }
+
+    private CompletableFuture<Reply> fail(ReceiptText text, Requests.Failure failure, HttpCaller caller) {
+        Handles.Receipt receipt = text.receipt();
+        Supplier<CompletableFuture<Reply>> giveUp = () -> DeadLettering.giveUp(
+                receipt.ack(), receipt.physicalOffset(), failure.cause, step -> call(caller, receipt, step));
+        if (failure.isDeadLetter) {
+            return giveUp.get();
+        }
+        boolean isByPolicy = failure.retryAfterSeconds < 0;
+        String id = text.messageId().isEmpty() ? "at log offset " + receipt.physicalOffset() : text.messageId();
+        ExtFields fields = RetryFields.ofFailure(id, failure.cause, brokers.ordersQueues(receipt.group()))
+                .put(RetryFields.GIVES_UP, "true")
+                .put(RetryFields.BY_POLICY, isByPolicy ? "true" : null)
+                .build();
+        // A broker of an earlier release ignores the fields, and waits for this time.
+        Duration delay = isByPolicy ? RetryDelays.byDefault(0) : Duration.ofSeconds(failure.retryAfterSeconds);
+        return call(
+                        caller,
+                        receipt,
+                        Networks.withFields(new ChangeInvisibleTime(receipt.ack(), delay.toMillis(), false), fields))
+                .thenCompose(reply -> reply.ext().get(RetryFields.GIVES_UP) == null
+                        ? CompletableFuture.completedFuture(reply)
+                        : giveUp.get());
     }
 
     CompletableFuture<Response> extend(Target target, ByteBuffer body, HttpCaller caller) {
         Requests.Extend request = Requests.extend(body);
         long millis = TimeUnit.SECONDS.toMillis(request.invisibleSeconds);
-        return forEach(
-                target,
-                request.receipts,
-                text -> call(
-                        caller,
-                        text.receipt(),
-                        new ChangeInvisibleTime(text.receipt().ack(), millis, false)));
+        Function<ReceiptText, CompletableFuture<?>> extend = text -> call(
+                caller, text.receipt(), new ChangeInvisibleTime(text.receipt().ack(), millis, false));
+        return respond(
+                request.receipts.stream()
+                        .map(receipt -> resultOf(target, receipt, extend))
+                        .toList(),
+                i -> "receipts[" + i + "]");
     }
 
     private CompletableFuture<Reply> call(HttpCaller caller, Handles.Receipt receipt, Request request) {
@@ -124,18 +172,18 @@ final class Consuming {
     }
 
     /** A receipt that fails does not stop the others. */
-    private CompletableFuture<Response> forEach(
-            Target target, List<String> receipts, Function<ReceiptText, CompletableFuture<?>> action) {
-        List<CompletableFuture<Response.Result>> results = receipts.stream()
-                .map(receipt -> CompletableFuture.completedFuture(receipt)
-                        .thenCompose(text -> action.apply(ReceiptText.parse(target, text)))
-                        .handle((done, failure) -> new Response.Result(
-                                failure == null ? null : problems.of(failure), Response.Members.NONE)))
-                .toList();
+    private CompletableFuture<Response.Result> resultOf(
+            Target target, String receipt, Function<ReceiptText, CompletableFuture<?>> action) {
+        return CompletableFuture.completedFuture(receipt)
+                .thenCompose(text -> action.apply(ReceiptText.parse(target, text)))
+                .handle((done, failure) ->
+                        new Response.Result(failure == null ? null : problems.of(failure), Response.Members.NONE));
+    }
+
+    private static CompletableFuture<Response> respond(
+            List<CompletableFuture<Response.Result>> results, IntFunction<String> paths) {
         return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> Response.ofAll(
-                        "receipts",
-                        results.stream().map(CompletableFuture::join).toList(),
-                        Response.Members.NONE));
+                        paths, results.stream().map(CompletableFuture::join).toList(), Response.Members.NONE));
     }
 }

@@ -148,6 +148,13 @@ final class JsonBody {
         return text;
     }
 
+    boolean flag() {
+        if (!json.currentToken().isBoolean()) {
+            throw invalid("must be true or false, without quotes");
+        }
+        return json.currentToken() == JsonToken.VALUE_TRUE;
+    }
+
     int number(int min, int max) throws IOException {
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT
                 || json.getNumberType() != JsonParser.NumberType.INT

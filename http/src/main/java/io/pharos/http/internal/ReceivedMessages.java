@@ -19,6 +19,7 @@ import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.json.Json;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.route.Names;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -94,6 +95,10 @@ final class ReceivedMessages implements Delivery.Response<ReceivedMessages.Infla
             } else {
                 json.writeFieldName("base64");
                 json.writeBinary(body.array(), body.arrayOffset(), body.remaining());
+            }
+            if (record.topic().startsWith(Names.DEAD_LETTERS)) {
+                writeIfPresent(
+                        "originalTopic", MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC));
             }
             writeProperties(MessageProperties.parse(record.properties()));
             json.writeStringField("sentAt", time(record.bornMillis()));

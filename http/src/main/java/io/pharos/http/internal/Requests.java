@@ -2,10 +2,14 @@ package io.pharos.http.internal;
 
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.retry.FailureCause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the JSON bodies of the operations. Each method throws a {@link Problem} if its body is invalid. */
 final class Requests {
@@ -30,6 +34,36 @@ final class Requests {
         String filter = "";
     }
 
+    /** The body of an ack. */
+    static final class Ack {
+        List<String> receipts = List.of();
+        List<Failure> failures = List.of();
+
+        /** A repeated acknowledgement is harmless, but a repeated failure could make two dead letters. */
+        void requireOneOutcomeEach() {
+            Set<String> named = failures.isEmpty() ? new HashSet<>() : new HashSet<>(receipts);
+            for (int i = 0; i < failures.size(); i++) {
+                if (!named.add(failures.get(i).receipt)) {
+                    throw ProblemCode.INVALID_REQUEST.because(
+                            "the receipt of failures[" + i + "] appears twice; give each message one outcome");
+                }
+            }
+        }
+    }
+
+    /** A message that its consumer has failed to process. */
+    static final class Failure {
+        String receipt = "";
+
+        @Nullable
+        String cause;
+
+        /** Negative for the group's backoff. */
+        int retryAfterSeconds = -1;
+
+        boolean isDeadLetter;
+    }
+
     /** The body of an extend. */
     static final class Extend {
         List<String> receipts = List.of();
@@ -44,8 +78,41 @@ final class Requests {
         return onlyField("handle", body, JsonBody::string);
     }
 
-    static List<String> ack(ByteBuffer body) {
-        return onlyField("receipts", body, json -> json.list(JsonBody::string));
+    static Ack ack(ByteBuffer body) {
+        return JsonBody.read(BODY, body, json -> {
+            Ack request = new Ack();
+            json.object(List.of("receipts", "failures"), name -> {
+                if (name.equals("receipts")) {
+                    request.receipts = json.listOrEmpty(JsonBody::string);
+                } else {
+                    request.failures = json.listOrEmpty(Requests::failure);
+                }
+            });
+            if (request.receipts.isEmpty() && request.failures.isEmpty()) {
+                throw ProblemCode.INVALID_REQUEST.because(
+                        "the field receipts is missing or is empty, and so is failures");
+            }
+            return request;
+        });
+    }
+
+    private static Failure failure(JsonBody json) throws IOException {
+        Failure failure = new Failure();
+        json.object(List.of("receipt", "cause", "retryAfterSeconds", "deadLetter"), name -> {
+            switch (name) {
+                case "receipt" -> failure.receipt = json.string();
+                case "cause" -> failure.cause = FailureCause.of(json.string());
+                case "retryAfterSeconds" -> failure.retryAfterSeconds = json.number(0, MAX_INVISIBLE_SECONDS);
+                default -> failure.isDeadLetter = json.flag();
+            }
+        });
+        if (failure.receipt.isEmpty()) {
+            throw json.invalid("has no receipt");
+        }
+        if (failure.isDeadLetter && failure.retryAfterSeconds >= 0) {
+            throw json.invalid("has both deadLetter and retryAfterSeconds; give one");
+        }
+        return failure;
     }
 
     private static <T> T onlyField(String name, ByteBuffer body, JsonBody.Value<T> value) {

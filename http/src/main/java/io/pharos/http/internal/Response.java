@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,11 @@ record Response(@Nullable ProblemCode problem, ByteBuf body) {
      * @param ifFailed further members of the problem
      */
     static Response ofAll(String entries, List<Result> results, Members ifFailed) {
+        return ofAll(index -> entries + "[" + index + "]", results, ifFailed);
+    }
+
+    /** The same for the entries of several lists. {@code paths} names the entry of a result in the request. */
+    static Response ofAll(IntFunction<String> paths, List<Result> results, Members ifFailed) {
         Members all = json -> {
             json.writeArrayFieldStart("results");
             for (Result result : results) {
@@ -71,7 +77,7 @@ record Response(@Nullable ProblemCode problem, ByteBuf body) {
         for (int i = 0; i < results.size(); i++) {
             Problem first = results.get(i).problem;
             if (first != null) {
-                return of(first.in(entries + "[" + i + "]"), json -> {
+                return of(first.in(paths.apply(i)), json -> {
                     ifFailed.write(json);
                     all.write(json);
                 });

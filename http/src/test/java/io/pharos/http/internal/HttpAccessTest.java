@@ -176,6 +176,10 @@ class HttpAccessTest {
             writer.receive("workers", "writer", "{'waitSeconds':60}").refused(ACCESS_DENIED, "Topic:writer");
             writer.ack("workers", "writer", receipts).refused(ACCESS_DENIED);
             writer.extend("workers", "writer", receipts, 0).refused(ACCESS_DENIED);
+            for (String outcome : List.of("", ",'cause':'x','deadLetter':true")) {
+                String failure = "{'failures':[{'receipt':'" + receipts.get(0) + "'" + outcome + "}]}";
+                writer.post(Operation.ACK, "workers", "writer", failure).join().refused(ACCESS_DENIED);
+            }
             ApiClient reader = broker.as("reader", SECRET);
             reader.send("reader", "x").refused(ACCESS_DENIED, "Topic:reader").storedNothing();
             reader.send("reader", "x", "Idempotency-Key", "once").refused(ACCESS_DENIED);

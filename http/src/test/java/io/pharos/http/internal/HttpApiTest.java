@@ -3,6 +3,7 @@ package io.pharos.http.internal;
 import static io.pharos.http.internal.ProblemCode.INVALID_FILTER;
 import static io.pharos.http.internal.ProblemCode.INVALID_MESSAGE;
 import static io.pharos.http.internal.ProblemCode.INVALID_RECEIPT;
+import static io.pharos.http.internal.ProblemCode.INVALID_REQUEST;
 import static io.pharos.http.internal.ProblemCode.NOT_RECALLABLE;
 import static io.pharos.http.internal.ProblemCode.NO_DEDUP_WINDOW;
 import static io.pharos.http.internal.ProblemCode.RECEIPT_EXPIRED;
@@ -37,6 +38,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.QueryMessage;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.group.GetFailures;
 import io.pharos.protocol.internal.grpc.ReconnectGrpcClients;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
@@ -540,6 +542,63 @@ class HttpApiTest {
         assertThat((isForwarded ? b : a).receive(name, name, "").messages()).isEmpty();
         await().until(() -> cluster.broker("b-1").server().core().topic("%DLQ%" + name) != null);
         assertThat(texts(b.receive("undertaker", "%DLQ%" + name, 1))).containsExactly("poison");
+    }
+
+    private static Reply outcomes(ApiClient at, String name, String json) {
+        return at.post(Operation.ACK, name, name, json).join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneCallAcknowledgesRetriesAndGivesUp(boolean isForwarded) {
+        String name = "outcomes-" + isForwarded;
+        topicOnB(name);
+        admin.groups().create(name, 1, Map.of());
+        admin.groups().setBackoff(name, "10m");
+        Stream.of("done", "by policy", "sooner", "hopeless")
+                .forEach(text -> a.send(name, text).ok());
+        List<String> receipts = receipts(a.receive(name, name, 4));
+
+        Reply reply = outcomes(isForwarded ? a : b, name, """
+                {'receipts':['%s'],'failures':[{'receipt':'%s','cause':'first'},{'receipt':'%s','retryAfterSeconds':0},
+                {'receipt':'%s','cause':'no such\\nuser','deadLetter':true}]}""".formatted(receipts.toArray()));
+
+        assertThat(reply.ok().json().get("results")).hasSize(4);
+        List<JsonNode> sooner = a.receive(name, name, 1);
+        assertThat(texts(sooner)).containsExactly("sooner");
+        a.ack(name, name, receipts(sooner)).ok();
+        assertThat(GetFailures.decodeFailures(
+                        remoting("b-1", new GetFailures(name, name)).body()))
+                .extracting(failure ->
+                        failure.cause() + " " + failure.attempt() + " " + (failure.nextAt() - failure.failedAt()))
+                .containsExactly("first 1 600000");
+
+        clock.skip(600_000);
+        String last = receipts(a.receive(name, name, 1)).get(0);
+        outcomes(isForwarded ? a : b, name, "{'failures':[{'receipt':'" + last + "','cause':'second'}]}")
+                .ok();
+
+        assertThat(b.receive("coroner", "%DLQ%" + name, 2))
+                .extracting(letter -> letter.get("text").asText() + ", "
+                        + letter.at("/properties/PHAROS_FAILURE_CAUSE").asText() + ", "
+                        + letter.get("originalTopic").asText())
+                .containsExactly("hopeless, no such user, " + name, "by policy, second, " + name);
+        assertThat(admin.groups().describe(name).lag()).hasValue(0);
+    }
+
+    @Test
+    void unclearOutcomesAreRefused() {
+        String name = "unclear";
+        topic(name);
+
+        outcomes(a, name, "{}").refused(INVALID_REQUEST, "receipts is missing");
+        outcomes(a, name, "{'failures':[{'cause':'x'}]}").refused(INVALID_REQUEST, "failures[0] has no receipt");
+        outcomes(a, name, "{'receipts':['r'],'failures':[{'receipt':'r'}]}").refused(INVALID_REQUEST, "appears twice");
+        outcomes(a, name, "{'failures':[{'receipt':'r','deadLetter':'true'}]}")
+                .refused(INVALID_REQUEST, "true or false");
+        outcomes(a, name, "{'failures':[{'receipt':'r','deadLetter':true,'retryAfterSeconds':1}]}")
+                .refused(INVALID_REQUEST, "give one");
+        outcomes(a, name, "{'failures':[{'receipt':'r'}]}").refused(INVALID_RECEIPT, "failures[0]");
     }
 
     @Test

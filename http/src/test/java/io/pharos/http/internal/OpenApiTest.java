@@ -66,7 +66,7 @@ class OpenApiTest {
                 Operation.RECEIVE,
                 Requests::receive,
                 "{'max':1,'waitSeconds':1,'invisibleSeconds':1,'tags':['t'],'sql':null}");
-        check(Operation.ACK, Requests::ack, "{'receipts':['r']}");
+        check(Operation.ACK, Requests::ack, "{'receipts':['r'],'failures':[{'receipt':'s'}]}");
         check(Operation.EXTEND, Requests::extend, "{'receipts':['r'],'invisibleSeconds':1}");
     }
 

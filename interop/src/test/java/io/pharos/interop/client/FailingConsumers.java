@@ -1,15 +1,22 @@
 package io.pharos.interop.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.MessageListener;
 import io.pharos.interop.peer.Standalone;
 import java.io.File;
 import java.net.MalformedURLException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,18 +44,23 @@ final class FailingConsumers implements AutoCloseable {
         APACHE_POP,
         GRPC_PUSH,
         GRPC_FIFO,
-        GRPC_SIMPLE
+        GRPC_SIMPLE,
+        HTTP
     }
 
     private final Standalone servers;
+    private final int httpPort;
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final PharosClient client;
     private final List<AutoCloseable> started = new CopyOnWriteArrayList<>();
     private final ClassLoader grpc;
     private volatile boolean isClosed;
 
-    FailingConsumers(Standalone servers, PharosClient client) throws MalformedURLException {
+    FailingConsumers(Standalone servers, int httpPort, PharosClient client) throws MalformedURLException {
         grpc = grpcLoader();
         this.servers = servers;
+        this.httpPort = httpPort;
         this.client = client;
     }
 
@@ -67,6 +79,7 @@ final class FailingConsumers implements AutoCloseable {
             case APACHE_PUSH -> startApache(group, topic, onCall, consumer -> {});
             case APACHE_POP -> startApache(group, topic, onCall, consumer -> consumer.setClientRebalance(false));
             case GRPC_PUSH, GRPC_FIFO -> startGrpc("push", group, topic, onCall);
+            case HTTP -> poll(() -> failOverHttp("/v1/groups/" + group + "/topics/" + topic, onCall));
             case GRPC_SIMPLE -> poll((Callable<?>) startGrpc("simple", group, topic, onCall));
         }
     }
@@ -110,6 +123,26 @@ final class FailingConsumers implements AutoCloseable {
         } finally {
             Thread.currentThread().setContextClassLoader(own);
         }
+    }
+
+    private JsonNode failOverHttp(String path, Runnable onCall) throws Exception {
+        JsonNode messages = post(path + "/receive", "{\"waitSeconds\":5,\"invisibleSeconds\":300}")
+                .get("messages");
+        for (JsonNode message : messages) {
+            onCall.run();
+            post(path + "/ack", "{\"failures\":[{\"receipt\":" + message.get("receipt") + "}]}");
+        }
+        return messages;
+    }
+
+    private JsonNode post(String path, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body());
     }
 
     private void poll(Callable<?> round) {

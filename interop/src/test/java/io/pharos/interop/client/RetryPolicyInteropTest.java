@@ -31,6 +31,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,14 +60,15 @@ class RetryPolicyInteropTest {
     @BeforeAll
     static void start() throws Exception {
         System.setProperty("rocketmq.log.root", "target/lab/RetryPolicyInteropTest");
-        servers = LAB.standalone("--set", "grpcServerPort=0", "--set", "httpServerPort=" + TestPorts.reserve())
+        int httpPort = TestPorts.reserve();
+        servers = LAB.standalone("--set", "grpcServerPort=0", "--set", "httpServerPort=" + httpPort)
                 .awaitGreeting();
         admin = new AdminClient(
                 new AdminConfig(List.of(servers.nameServer()), Duration.ofMinutes(1), null, null), Clock.system());
         client = PharosClient.builder(servers.nameServer())
                 .requestTimeout(Duration.ofMinutes(1))
                 .connect();
-        consumers = new FailingConsumers(servers, client);
+        consumers = new FailingConsumers(servers, httpPort, client);
         run("topic create " + TOPIC + " --queues 1");
         send();
         for (Kind kind : Kind.values()) {
@@ -189,6 +192,25 @@ class RetryPolicyInteropTest {
                 "choosy-APACHE", TOPIC, recorder("choosy-APACHE"), consumer -> consumer.setMaxReconsumeTimes(3));
 
         assertThat(callsUntilDeadLetter("choosy-APACHE")).hasSize(4);
+        assertThat(run("group describe choosy-APACHE")).containsPattern("Override: \\S+ has its own limit of 3");
+    }
+
+    @Test
+    void orderlyConsumerOfApacheIsNamedBecauseItCannotFollow() throws Exception {
+        create("orderly-APACHE", " --max-retries 1");
+        Runnable onCall = recorder("orderly-APACHE");
+        consumers.startApache("orderly-APACHE", TOPIC, onCall, consumer -> {
+            consumer.setSuspendCurrentQueueTimeMillis(20);
+            consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+                onCall.run();
+                return ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
+            });
+        });
+
+        await().until(() -> CALLS.get("orderly-APACHE").size() > 3);
+        assertThat(run("group describe orderly-APACHE")).contains("cannot follow the policy");
+        await().untilAsserted(() ->
+                assertThat(run("group describe ORDERED_LISTENER-2")).doesNotContain("Override"));
     }
 
     @Test

@@ -35,15 +35,18 @@ import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.ExchangeGroupStart;
 import io.pharos.protocol.internal.group.ForgetTopic;
 import io.pharos.protocol.internal.group.GetActivity;
+import io.pharos.protocol.internal.group.GetFailures;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetLanes;
 import io.pharos.protocol.internal.group.GetLosses;
 import io.pharos.protocol.internal.group.GetQueueHolders;
 import io.pharos.protocol.internal.group.GetResentLetters;
+import io.pharos.protocol.internal.group.GetRetryStatus;
 import io.pharos.protocol.internal.group.GetStalls;
 import io.pharos.protocol.internal.group.ListGroupLags;
 import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.protocol.internal.group.PurgeTopic;
+import io.pharos.protocol.internal.group.ReportFailures;
 import io.pharos.protocol.internal.group.SkipMessage;
 import io.pharos.protocol.internal.grpc.ListGrpcClients;
 import io.pharos.protocol.internal.grpc.ReconnectGrpcClients;
@@ -237,6 +240,9 @@ public final class BrokerRequests {
             ForgetTopic.SPEC,
             RecordDeclaration.SPEC,
             GetStalls.SPEC,
+            ReportFailures.SPEC,
+            GetFailures.SPEC,
+            GetRetryStatus.SPEC,
             GetLosses.SPEC,
             GetQueueHolders.SPEC,
             GetLanes.SPEC,

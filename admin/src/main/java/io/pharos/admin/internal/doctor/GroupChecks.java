@@ -62,7 +62,7 @@ final class GroupChecks {
                 ? broker.client()
                         .map(
                                 online.keySet(),
-                                group -> GroupFinding.read(broker, group, requireNonNull(online.get(group))))
+                                group -> GroupFinding.readWithCauses(broker, group, requireNonNull(online.get(group))))
                 : Map.of();
         online.forEach((group, members) -> {
             reported.getOrDefault(group, List.of()).stream()

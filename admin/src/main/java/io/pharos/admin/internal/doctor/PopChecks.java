@@ -47,7 +47,7 @@ final class PopChecks {
                     .sorted()
                     .toList();
             broker.client()
-                    .map(others, group -> GroupFinding.read(broker, group, null))
+                    .map(others, group -> GroupFinding.readWithCauses(broker, group, null))
                     .forEach((group, stalls) ->
                             stalls.forEach(stall -> findings.add(GroupChecks.reported(broker, group, stall))));
         });

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.group.GroupAdmin.Group;
 import io.pharos.admin.internal.group.GroupAdmin.QueueLag;
 import io.pharos.admin.internal.message.QueueCursor;
 import io.pharos.admin.internal.rpc.AdminClient;
+import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.ResponseCode;
@@ -67,13 +68,18 @@ public final class QueueAges {
             boolean ordered,
             boolean paused,
             List<GetLanes.Row> lanes,
-            List<String> pausedLanes) {}
+            List<String> pausedLanes,
+            GroupRetries.Policy retryPolicy,
+            List<GroupRetries.Failing> failing) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
         Partial<Group> found = new GroupAdmin(client).describe(scope, name);
         Partial<GroupKeys> keys = GroupKeys.read(client, scope, found.value());
         List<GetLanes.Row> lanes = new LaneAdmin(client).describe(scope, name).value();
-        return found.plus(found.failures().isEmpty() ? keys.failures() : List.of())
+        Partial<GroupRetries> retries =
+                GroupRetries.read(client, scope, name, keys.value().keys());
+        List<Outcome> further = keys.failures().isEmpty() ? retries.failures() : keys.failures();
+        return found.plus(found.failures().isEmpty() ? further : List.of())
                 .map(group -> new AgedGroup(
                         group.name(),
                         group.broadcasting(),
@@ -90,7 +96,9 @@ public final class QueueAges {
                         group.ordered(),
                         group.paused(),
                         lanes,
-                        lanes.isEmpty() ? List.of() : paused(client, scope, lanes)));
+                        lanes.isEmpty() ? List.of() : paused(client, scope, lanes),
+                        retries.value().policy(),
+                        retries.value().failing()));
     }
 
     private static List<String> paused(AdminClient client, Scope scope, List<GetLanes.Row> lanes) {

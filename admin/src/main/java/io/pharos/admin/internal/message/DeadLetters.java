@@ -12,16 +12,27 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.route.Names;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Counts and reads dead letters. A letter is pending until it is resent or dropped. */
 public final class DeadLetters {
+    private static final int MAX_CAUSES = 1_000;
+
+    /** The first word, which may be the type of an exception, and the rest up to a digit. */
+    private static final Pattern KIND = Pattern.compile("\\S+\\D*");
 
     private final AdminClient client;
 
@@ -31,6 +42,40 @@ public final class DeadLetters {
 
     /** A group's dead letters on one broker: those not yet resent, and all that are retained. */
     public record Count(String group, String broker, long pending, long stored) {}
+
+    /**
+     * The pending dead letters with one cause.
+     *
+     * @param cause its beginning up to the first digit after the type of an exception, so that ids do not separate letters; it
+     *     selects them as a {@link LetterFilter#cause}. Null for those without one, and for those beyond 1,000 causes
+     */
+    public record CauseCount(@Nullable String cause, long pending, Instant newest) {}
+
+    /** Reads all selected letters. The most frequent cause comes first. */
+    public Partial<List<CauseCount>> countByCause(String group, LetterFilter filter) {
+        Map<String, CauseCount> counts = new HashMap<>();
+        List<Outcome> failures = export(group, filter, letter -> {
+            String kind = kindOf(letter.properties().getOrDefault(FailureCause.PROPERTY, ""));
+            String key = counts.size() < MAX_CAUSES || counts.containsKey(kind) ? kind : "";
+            counts.merge(
+                    key,
+                    new CauseCount(key.isEmpty() ? null : key, 1, letter.storeTime()),
+                    (all, one) -> new CauseCount(
+                            all.cause, all.pending + 1, Collections.max(List.of(all.newest, one.newest))));
+        });
+        return new Partial<>(
+                counts.values().stream()
+                        .sorted(Comparator.comparingLong(CauseCount::pending)
+                                .thenComparing(CauseCount::newest)
+                                .reversed())
+                        .toList(),
+                failures);
+    }
+
+    private static String kindOf(String cause) {
+        Matcher kind = KIND.matcher(cause);
+        return (kind.lookingAt() ? kind.group() : cause).strip();
+    }
 
     public Partial<List<Count>> counts() {
         return Survey.of(client, Scope.ALL, DeadLetters::countsOn)

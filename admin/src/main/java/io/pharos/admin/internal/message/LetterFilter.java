@@ -2,6 +2,7 @@ package io.pharos.admin.internal.message;
 
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import java.time.Instant;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic to which its producer sent it
  * @param tag its tag
  * @param key one of its keys, or its ordering key
- * @param cause a part of the failure that Pharos's client has recorded
+ * @param cause a part of the failure that the consumer has recorded
  * @param tagIsExpression whether {@code tag} is written as in a subscription: several with {@code ||} between them, or {@code *}
  */
 public record LetterFilter(
@@ -75,7 +76,7 @@ public record LetterFilter(
                 && (tag == null || hasTag(tag, properties.getOrDefault(MessageProperties.TAGS, "")))
                 && (key == null || MessageFinder.hasKeyOrOrderingKey(letter, key))
                 && (cause == null
-                        || properties.getOrDefault("PHAROS_FAILURE_CAUSE", "").contains(cause));
+                        || properties.getOrDefault(FailureCause.PROPERTY, "").contains(cause));
     }
 
     private boolean hasTag(String wanted, String own) {

@@ -121,7 +121,10 @@ public final class GroupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "describe", description = "Shows a group's members, its lag in each queue, and stuck queues.")
+    @Command(
+            name = "describe",
+            description =
+                    "Shows a group's members, retry policy, lag in each queue, stuck queues and failing messages.")
     static final class Describe extends ClientCommand {
         @Parameters(paramLabel = "GROUP", description = "The consumer group.")
         private String name = "";
@@ -143,6 +146,7 @@ public final class GroupCommand extends CommandGroup {
                     + Objects.toString(group.lag(), "unknown"));
             group.subscriptions().forEach((topic, expression) -> out.line("Subscription: " + topic + " " + expression));
             group.attributes().forEach((key, value) -> out.line("Attribute: " + key + "=" + value));
+            RetryText.printPolicy(out, group.retryPolicy());
             if (group.broadcastInstances() != null) {
                 out.line("Clients that receive the broadcast: " + group.broadcastInstances());
             }
@@ -173,6 +177,7 @@ public final class GroupCommand extends CommandGroup {
                 out.line("");
                 out.table(tableOf(group.blockedKeys()));
             }
+            RetryText.printFailing(out, group.failing());
         }
 
         private static @Nullable String holderOf(QueueAges.Queue queue) {

@@ -39,19 +39,31 @@ public final class DlqCommand extends CommandGroup {
         @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages. Default: 32.")
         private int limit = 32;
 
+        @Option(
+                names = "--by-cause",
+                description = "Counts the group's pending letters by the beginning of their cause.")
+        private boolean byCause;
+
         @Mixin
         private LetterOptions letters = new LetterOptions();
 
         @Override
         protected int run() {
             DeadLetters deadLetters = new DeadLetters(admin());
+            if (group != null && byCause) {
+                return output().report("causes", deadLetters.countByCause(group, letters.read(output())), counts -> {
+                    Table table = new Table("PENDING", "NEWEST", "CAUSE");
+                    counts.forEach(count -> table.row(count.pending(), count.newest(), count.cause()));
+                    output().table(table);
+                });
+            }
             if (group != null) {
                 return output().report(
                                 "messages",
                                 deadLetters.list(group, letters.read(output()), limit),
-                                messages -> MessageText.table(output(), messages, limit));
+                                messages -> MessageText.letterTable(output(), messages, limit));
             }
-            if (!letters.get().isAll()) {
+            if (byCause || !letters.get().isAll()) {
                 throw usage("give the GROUP whose dead letters to select");
             }
             return output().report("groups", deadLetters.counts(), counts -> {

@@ -33,7 +33,7 @@ final class LetterOptions {
     @Option(
             names = "--cause",
             paramLabel = "TEXT",
-            description = "Its failure, as Pharos's client records it, contains this.")
+            description = "Its failure, as its consumer has recorded it, contains this.")
     private @Nullable String cause;
 
     LetterFilter get() {

@@ -3,8 +3,13 @@ package io.pharos.app.internal.message;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.app.internal.cli.Output;
 import io.pharos.app.internal.cli.Table;
+import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.message.MessageProperties;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Formats stored messages as human-readable text. */
 public final class MessageText {
@@ -13,10 +18,23 @@ public final class MessageText {
     private MessageText() {}
 
     public static void table(Output out, List<StoredMessage> messages, int limit) {
-        Table table = new Table("ID", "STORED", "BROKER", "QUEUE", "OFFSET", "TAG", "KEYS", "BODY");
+        table(out, messages, limit, Map.of());
+    }
+
+    /** Adds the cause of each dead letter. */
+    static void letterTable(Output out, List<StoredMessage> letters, int limit) {
+        table(out, letters, limit, Map.of("CAUSE", FailureCause.PROPERTY));
+    }
+
+    /** {@code further} has the property of each further column, by its title. */
+    private static void table(Output out, List<StoredMessage> messages, int limit, Map<String, String> further) {
+        List<String> titles =
+                new ArrayList<>(List.of("ID", "STORED", "BROKER", "QUEUE", "OFFSET", "TAG", "KEYS", "BODY"));
+        titles.addAll(further.keySet());
+        Table table = new Table(titles.toArray(String[]::new));
         for (StoredMessage message : messages) {
             String body = body(message);
-            table.row(
+            List<@Nullable Object> cells = new ArrayList<>(Arrays.<@Nullable Object>asList(
                     message.id(),
                     message.storeTime(),
                     message.broker(),
@@ -24,7 +42,9 @@ public final class MessageText {
                     message.isWaiting() ? "waiting" : message.offset(),
                     message.properties().get(MessageProperties.TAGS),
                     message.properties().get(MessageProperties.KEYS),
-                    body.length() > MAX_BODY_CHARS ? body.substring(0, MAX_BODY_CHARS) + "..." : body);
+                    body.length() > MAX_BODY_CHARS ? body.substring(0, MAX_BODY_CHARS) + "..." : body));
+            further.values().forEach(name -> cells.add(message.properties().get(name)));
+            table.row(cells.toArray());
         }
         out.table(table);
         if (messages.size() == limit) {

@@ -10,6 +10,8 @@ import io.pharos.broker.topic.internal.TopicAttribute;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.TestPorts;
 import java.io.ByteArrayInputStream;
@@ -61,6 +63,42 @@ class ApplyCommandTest {
                 "apply --timeout 1m -f " + file + options);
         assertThat(result.code()).as("%s", result).isEqualTo(code);
         return result.out() + result.err();
+    }
+
+    private RetryPolicy policyOf(String group) {
+        assertThat(brokers.get(0).groups().get(group))
+                .isEqualTo(brokers.get(1).groups().get(group));
+        return RetryPolicy.of(brokers.get(0).groups().get(group));
+    }
+
+    @Test
+    void fileAndCommandSetTheSameRetryPolicy() throws Exception {
+        cluster.ok("group create typed --max-retries 5 --backoff 1s..10m");
+        apply(0, "groups: {filed: {maxRetries: 5, backoff: 1s..10m}}", "");
+        assertThat(policyOf("filed"))
+                .isEqualTo(policyOf("typed"))
+                .isEqualTo(new RetryPolicy(5, true, RetryBackoff.parse("1s..10m")));
+        assertThat(apply(0, exported(), "")).isEqualTo("No changes.\n");
+        assertThat(apply(0, "groups: {filed: {attributes: {}}}", "")).startsWith("No changes.\n");
+        assertThat(cluster.run("group update typed --backoff 5").all()).contains("such as 1s..10m");
+        assertThat(apply(1, "groups: {filed: {backoff: 5m..1s}}", "")).contains("such as 1s..10m");
+
+        cluster.ok("group update typed --max-retries 16 --backoff default");
+        apply(0, "groups: {filed: {maxRetries: 16, backoff: default}}", "");
+        assertThat(policyOf("filed")).isEqualTo(policyOf("typed")).isEqualTo(RetryPolicy.DEFAULT);
+    }
+
+    @Test
+    void earlierRetryLimitKeepsItsMeaningThroughAFile() throws Exception {
+        brokers.forEach(broker -> broker.putGroup(RetryPolicy.withLimit(GroupConfig.of("earlier"), 3, false)));
+
+        assertThat(apply(0, "groups: {earlier: {maxRetries: 3}}", "")).isEqualTo("No changes.\n");
+        apply(0, exported().replace("earlier", "copied"), "");
+        assertThat(policyOf("copied")).isEqualTo(new RetryPolicy(3, false, null));
+        assertThat(cluster.ok("group describe copied")).contains("3 retries (not for Apache RocketMQ's consumers");
+
+        apply(0, "groups: {copied: {limitsApacheClients: true}}", "");
+        assertThat(policyOf("copied").limitsApacheClients()).isTrue();
     }
 
     @Test

@@ -61,6 +61,7 @@ class StalledConsumersTest {
 
                 assertThat(doctor)
                         .contains("no_progress", "queue[0] of topic[orders] was blocked", "offset[1]")
+                        .contains("failed with [java.io.IOException: cannot process it]", "that wait for it: 1")
                         .contains("keeps asking for offset[400]", "does not follow the redirect")
                         .contains("3 messages wait for a key that has reached key.max.inflight=2")
                         .doesNotContain("healthy", "listeners return", "was not pulled");
@@ -81,6 +82,7 @@ class StalledConsumersTest {
         return client.consumer("ledger")
                 .subscribe("orders")
                 .maxRetries(1_000_000)
+                .recordFailureCause()
                 .listenInOrder(message -> {
                     if (message.text().equals("poison")) {
                         throw new IOException("cannot process it");

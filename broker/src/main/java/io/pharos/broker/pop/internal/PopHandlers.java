@@ -9,7 +9,6 @@ import io.pharos.broker.stats.Statistics;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.BatchAck;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
-import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PeekMessage;
 import io.pharos.protocol.broker.PollingInfo;
 import io.pharos.protocol.broker.PopCodes;
@@ -22,14 +21,12 @@ import io.pharos.protocol.frame.LentBody;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.keys.KeyRuns;
 import io.pharos.protocol.internal.pop.GetPopConsumers;
 import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pop.PushPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.pull.CarriedAcks;
-import io.pharos.protocol.internal.retry.RetryDelays;
 import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
@@ -54,6 +51,7 @@ public final class PopHandlers {
     private final PopConsumers consumers;
     private final UnorderedReads unordered;
     private final PopClient.Members members;
+    private final PopFailures failures;
 
     /** {@code observer} is notified of delivered messages. */
     public PopHandlers(
@@ -71,6 +69,7 @@ public final class PopHandlers {
         this.guard = guard;
         this.service = service;
         this.observer = observer;
+        failures = new PopFailures(service, members, observer.failures().recent());
     }
 
     /** {@code disk} runs peeks. */
@@ -307,30 +306,11 @@ public final class PopHandlers {
         return CompletableFuture.allOf(stored);
     }
 
-    /** Apache RocketMQ's push consumer changes the time only after a failure. Unless it has chosen a delay, the group's applies. */
-    private ChangeInvisibleTime withBackoff(ChangeInvisibleTime request, Exchange exchange) {
-        AckMessage delivery = request.delivery();
-        GroupConfig group = service.settingsOf(delivery.group());
-        if (group == null
-                || !group.attributes().containsKey(RetryBackoff.ATTRIBUTE)
-                || request.suspend()
-                || delivery.liteTopic() != null
-                || exchange.connection() instanceof VerifiedConnection
-                || !members.isPushConsumer(delivery.group(), exchange.connection())) {
-            return request;
-        }
-        int retries = service.retries(queueOf(delivery), delivery.offset());
-        RetryBackoff backoff = RetryBackoff.in(group.attributes());
-        // After its default limit, that client derives the delay from the message's age.
-        boolean isDefault = retries >= RetryPolicy.DEFAULT_RETRIES
-                || request.invisibleMillis() == RetryDelays.byDefault(retries).toMillis();
-        return backoff != null && isDefault
-                ? new ChangeInvisibleTime(delivery, backoff.after(retries).toMillis(), false)
-                : request;
+    private CompletionStage<Reply> change(ChangeInvisibleTime sent, Exchange exchange) {
+        return failures.handle(sent, queueOf(sent.delivery()), exchange, request -> applyChange(request, exchange));
     }
 
-    private CompletionStage<Reply> change(ChangeInvisibleTime sent, Exchange exchange) {
-        ChangeInvisibleTime request = withBackoff(sent, exchange);
+    private CompletionStage<ChangeInvisibleTime.Answer> applyChange(ChangeInvisibleTime request, Exchange exchange) {
         AckMessage delivery = request.delivery();
         PopReceipt receipt = delivery.receipt();
         long expected = RenewLease.conditionOf(exchange.command().ext());
@@ -358,9 +338,8 @@ public final class PopHandlers {
         if (expected == RenewLease.ANY && !isLite && !consumers.contains(exchange.connection())) {
             service.deferred(queueOf(delivery), delivery.offset(), receipt.popTime());
         }
-        return changed.thenApply(visibleAt -> Reply.ok(new ChangeInvisibleTime.Answer(
-                        receipt.popTime(), visibleAt - receipt.popTime(), receipt.reviveQueueId())
-                .toExt()));
+        return changed.thenApply(visibleAt -> new ChangeInvisibleTime.Answer(
+                receipt.popTime(), visibleAt - receipt.popTime(), receipt.reviveQueueId()));
     }
 
     private CompletionStage<Reply> awaitMessages(PopNotification sent, Exchange exchange) {

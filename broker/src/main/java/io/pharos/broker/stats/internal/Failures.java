@@ -13,9 +13,15 @@ public final class Failures {
     private final Map<String, Counter> groups = new ConcurrentHashMap<>();
     private final Map<String, Counter> topics = new ConcurrentHashMap<>();
     private final AtomicLong created = new AtomicLong();
+    private final RecentFailures recent = new RecentFailures();
 
     /** The failures since startup. The {@code incarnation} differs from that of a deleted group or topic with the same name. */
     public record Counter(long incarnation, LongAdder count) {}
+
+    /** The single failures, which are forgotten together with the counters. */
+    public RecentFailures recent() {
+        return recent;
+    }
 
     public Counter ofGroup(String group) {
         return groups.computeIfAbsent(group, name -> newCounter());
@@ -41,9 +47,11 @@ public final class Failures {
 
     public void forget(String group) {
         groups.remove(group);
+        recent.forgetGroup(group);
     }
 
     public void forgetTopic(String topic) {
         topics.remove(topic);
+        recent.forgetTopic(topic);
     }
 }

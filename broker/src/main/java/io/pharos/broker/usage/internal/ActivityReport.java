@@ -35,10 +35,12 @@ public record ActivityReport(
         GroupLag lag,
         LagAges ages,
         Supplier<Map<String, ListLiteTopics.Listing>> liteLag,
+        FinishedCounts finished,
         Clock clock) {
     private static final class Sums {
         long produced;
         long delivered;
+        long finished;
         long deadLetters;
         long lag;
         long ageMillis;
@@ -52,7 +54,8 @@ public record ActivityReport(
                     failures.count().sum(),
                     deadLetters,
                     lag,
-                    ageMillis);
+                    ageMillis,
+                    finished);
         }
     }
 
@@ -75,6 +78,16 @@ public record ActivityReport(
     }
 
     public GetActivity.Answer read() {
+        synchronized (finished) {
+            try {
+                return measure();
+            } finally {
+                finished.endReport();
+            }
+        }
+    }
+
+    private GetActivity.Answer measure() {
         Tables tables = new Tables(new HashMap<>(), new HashMap<>());
         groups.all().keySet().stream()
                 .filter(group -> !groups.isSystem(group))
@@ -106,8 +119,14 @@ public record ActivityReport(
                 .series()
                 .forEach(series -> tables.updateTopic(
                         series.topic(), sums -> sums.produced += series.sizes().messages()));
-        statistics.eachGroup(
-                (topic, group, messages, bytes) -> tables.update(group, topic, sums -> sums.delivered += messages));
+        statistics.eachGroup((topic, group, messages, bytes) -> {
+            // A message that goes to a retry topic counts once, in its own topic.
+            long done = group == null || topic.startsWith(Names.RETRY) ? 0 : finished.finished(group, topic, messages);
+            tables.update(group, topic, sums -> {
+                sums.delivered += messages;
+                sums.finished += done;
+            });
+        });
         statistics.eachDeadByTopic(
                 (topic, group, messages, bytes) -> tables.update(group, topic, sums -> sums.deadLetters += messages));
     }
@@ -140,6 +159,10 @@ public record ActivityReport(
                 .filter(queue -> queue.state() == GetGroupLag.State.OWED)
                 .mapToLong(GetGroupLag.Queue::unconsumed)
                 .sum();
+        if (queues.stream().anyMatch(queue -> queue.state() == GetGroupLag.State.OWED)) {
+            long stored = queues.stream().mapToLong(GetGroupLag.Queue::max).sum();
+            finished.measured(group, topic, stored - unconsumed, unconsumed);
+        }
         long ageMillis = unconsumed == 0 ? 0 : ages.oldestMillis(queues);
         tables.update(group, topic, sums -> {
             sums.lag += unconsumed;

@@ -10,6 +10,7 @@ import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.producer.Producer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A small shop that takes two orders a second, and has the problems that the console helps to find. It keeps no state
@@ -38,8 +39,8 @@ public final class DemoShop implements AutoCloseable {
     public static final String LATE_ORDER = "order-" + Orders.FIRST_LATE;
 
     private static final Duration ORDER_INTERVAL = Duration.ofMillis(500);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
     private static final Duration INVISIBLE_TIME = Duration.ofSeconds(30);
+    private static final String BACKOFF = "10s";
     private static final int RETRIES = 30;
     private static final int QUEUES = 4;
 
@@ -76,6 +77,8 @@ public final class DemoShop implements AutoCloseable {
             admin.groups().create(ANALYTICS, RETRIES, Map.of());
             admin.groups().create(BILLING, RETRIES, Map.of());
             admin.groups().create(CANARY, RETRIES, Map.of("lane.of", BILLING, "lane.percent", "20"));
+            Stream.of(SHIPPING, ANALYTICS, BILLING, CANARY)
+                    .forEach(group -> admin.groups().setBackoff(group, BACKOFF));
         }
     }
 
@@ -94,12 +97,7 @@ public final class DemoShop implements AutoCloseable {
     }
 
     private ConsumerBuilder consumer(String group, String topic) {
-        return client.consumer(group)
-                .subscribe(topic)
-                .threads(2)
-                .maxRetries(RETRIES)
-                .retryDelay(RETRY_DELAY)
-                .recordFailureCause();
+        return client.consumer(group).subscribe(topic).threads(2).recordFailureCause();
     }
 
     /** Stops the producer and the consumers. The topics and groups stay. */

@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** One broker's counters at one time, by the ids of their subjects. They take 44 bytes for each. Immutable. */
+/** One broker's counters at one time, by the ids of their subjects. They take 52 bytes for each. Immutable. */
 final class Counters {
-    private static final int WIDTH = 5;
+    private static final int WIDTH = 6;
 
     private final long run;
     private final long brokerMillis;
@@ -25,7 +25,12 @@ final class Counters {
         ids = rows.keySet().stream().mapToInt(Integer::intValue).toArray();
         values = rows.values().stream()
                 .flatMapToLong(row -> LongStream.of(
-                        row.incarnation(), row.produced(), row.delivered(), row.failures(), row.deadLetters()))
+                        row.incarnation(),
+                        row.produced(),
+                        row.delivered(),
+                        row.failures(),
+                        row.deadLetters(),
+                        row.consumed()))
                 .toArray();
     }
 
@@ -51,6 +56,7 @@ final class Counters {
         long deadLetters = increase(index, 4, later.deadLetters());
         Measure.PRODUCED.addTo(row, increase(index, 1, later.produced()) / seconds);
         Measure.DELIVERED.addTo(row, increase(index, 2, later.delivered()) / seconds);
+        Measure.CONSUMED.addTo(row, increase(index, 5, later.consumed()) / seconds);
         Measure.RETRIES.addTo(row, Math.max(0, increase(index, 3, later.failures()) - deadLetters) / seconds);
         Measure.DEAD_LETTERS.addTo(row, deadLetters / seconds);
     }

@@ -17,7 +17,7 @@ public final class History {
     public static final Duration RETENTION = Duration.ofHours(6);
 
     /** Enough for 10,000 groups and topics that are never idle. */
-    static final long MAX_BYTES = 64 << 20;
+    static final long MAX_BYTES = 72 << 20;
 
     private static final List<Measure> ALL = List.of(Measure.values());
     private static final List<Measure> PRODUCTION = List.of(Measure.PRODUCED);
@@ -38,6 +38,7 @@ public final class History {
             boolean complete,
             float producedPerSecond,
             float deliveredPerSecond,
+            float consumedPerSecond,
             float retriesPerSecond,
             float deadLettersPerSecond,
             long lag,
@@ -108,6 +109,7 @@ public final class History {
                 frame.complete,
                 row[Measure.PRODUCED.column()],
                 row[Measure.DELIVERED.column()],
+                row[Measure.CONSUMED.column()],
                 row[Measure.RETRIES.column()],
                 row[Measure.DEAD_LETTERS.column()],
                 (long) row[Measure.LAG.column()],

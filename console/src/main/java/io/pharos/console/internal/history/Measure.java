@@ -4,6 +4,7 @@ package io.pharos.console.internal.history;
 enum Measure {
     PRODUCED,
     DELIVERED,
+    CONSUMED,
     RETRIES,
     DEAD_LETTERS,
     LAG,

@@ -24,7 +24,7 @@ class HistoryTest {
     private History history = new History(clock, History.MAX_BYTES);
 
     private static Row row(String name, long delivered, long lag) {
-        return new Row(name, 1, 0, delivered, 0, 0, lag, 0);
+        return new Row(name, 1, 0, delivered, 0, 0, lag, 0, null);
     }
 
     /** A broker's response at the time of the next sample. */
@@ -54,10 +54,10 @@ class HistoryTest {
         assertThat(of("g")).isEmpty();
 
         sample(Map.of(
-                "a", groups(new Row("g", 1, 0, 1_100, 30, 10, 5, 700)),
-                "b", groups(new Row("g", 1, 0, 50, 0, 0, 2, 900))));
+                "a", groups(new Row("g", 1, 0, 1_100, 30, 10, 5, 700, 1_040L)),
+                "b", groups(new Row("g", 1, 0, 50, 0, 0, 2, 900, null))));
 
-        assertThat(of("g")).containsExactly(new Point(clock.wallMillis(), 10_000, true, 0, 15, 2, 1, 7, 900));
+        assertThat(of("g")).containsExactly(new Point(clock.wallMillis(), 10_000, true, 0, 15, 9, 2, 1, 7, 900));
     }
 
     @Test
@@ -68,7 +68,7 @@ class HistoryTest {
                 answer(
                         1,
                         List.of(row("own", 10, 1), row("other", 200, 40)),
-                        new Row("orders", 1, 500, 210, 0, 0, 41, 0))));
+                        new Row("orders", 1, 500, 210, 0, 0, 41, 0, null))));
 
         assertThat(Stream.of(
                         history.of(List.of("own"), List.of("orders"), PERIOD),
@@ -124,9 +124,9 @@ class HistoryTest {
         for (int i = 0; i < 2; i++) {
             sample(Map.of("a", groups(row("slow", 0, 9), row("quick", 0, 9)), "b", groups(row("slow", 0, 9))));
         }
-        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0))), "b");
+        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0, null))), "b");
         assertThat(of("slow")).isEmpty();
-        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0), row("slow", 0, 1))), "b");
+        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0, null), row("slow", 0, 1))), "b");
 
         assertThat(of("quick")).extracting(Point::lag).containsExactly(1L, 1L);
         assertThat(of("slow")).extracting(Point::lag).containsExactly(1L);

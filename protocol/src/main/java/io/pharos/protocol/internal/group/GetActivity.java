@@ -6,6 +6,7 @@ import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * GET_ACTIVITY (31262): the counters and the lag of all groups and topics of applications. An extension.
@@ -39,6 +40,7 @@ public record GetActivity() implements HeaderRequest {
      * @param produced 0 for a group
      * @param failures the deliveries that ended in a retry or in a dead letter
      * @param ageMillis that of the oldest unconsumed message; 0 without lag
+     * @param finished the delivered messages that are no longer owed; null from Pharos 1.4
      */
     public record Row(
             String name,
@@ -48,5 +50,11 @@ public record GetActivity() implements HeaderRequest {
             long failures,
             long deadLetters,
             long lag,
-            long ageMillis) {}
+            long ageMillis,
+            @Nullable Long finished) {
+        /** The deliveries stand in for the finished messages of an earlier release. */
+        public long consumed() {
+            return finished == null ? delivered : finished;
+        }
+    }
 }

@@ -97,6 +97,15 @@ public final class Networks {
         return fields.size() == 0 ? request : new Extended(request, fields);
     }
 
+    /** The request to which {@link #withFields} has added fields, or else the same one. */
+    public static Request withoutFields(Request request) {
+        return request instanceof Extended extended ? withoutFields(extended.request) : request;
+    }
+
+    public static boolean hasFields(Request request) {
+        return request instanceof Extended;
+    }
+
     public static ExtFields plus(ExtFields fields, String name, String value) {
         ExtFields.Builder all = ExtFields.builder();
         fields.forEach(all::put);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.backoff.ApacheBackoff;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,17 @@ class RetryPolicyTest {
         GroupConfig listed =
                 WITH_POLICY.withAttributes(Map.of("+retry.backoff", "5s,1m")).following(WITH_POLICY);
         assertThat(ApacheBackoff.in(listed.others())).isEqualTo(new ApacheBackoff(false, List.of(5_000L, 60_000L), 0));
+    }
+
+    /** Stores have this form, so it must not change. */
+    @Test
+    void storedPolicyKeepsItsMeaning() {
+        GroupConfig stored = byMqadmin("""
+                "attributes":{"retry.backoff":"1s..10m"},"pharosRetryLimit":5,"retryMaxTimes":5,"groupRetryPolicy":\
+                {"exponentialRetryPolicy":{"initial":1000,"max":600000,"multiplier":2},"type":"EXPONENTIAL"}""");
+
+        assertThat(stored).isEqualTo(WITH_POLICY);
+        assertThat(RetryPolicy.of(stored)).isEqualTo(new RetryPolicy(5, true, RetryBackoff.parse("1s..10m")));
     }
 
     @Test

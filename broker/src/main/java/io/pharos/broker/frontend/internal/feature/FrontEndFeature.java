@@ -229,6 +229,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                         || request instanceof NamedPop
                         || request instanceof PushPop
                         || request instanceof RenewLease
+                        || Networks.hasFields(request)
                 ? server.join()
                         .serve(client, Command.request(request.spec().code(), 0, request.toExt(), request.body()))
                 : server.join().serve(client, request, language);
@@ -245,7 +246,7 @@ public final class FrontEndFeature implements Feature, BrokerCore {
     @Override
     public CompletableFuture<Command> forward(
             VerifiedConnection client, String address, Request request, Duration timeout) {
-        rights.checkForwarded(client, decoded(request));
+        rights.checkForwarded(client, decoded(Networks.withoutFields(request)));
         return forwarding.call(client, address, request, timeout);
     }
 

@@ -22,7 +22,28 @@ record StallTexts(String broker) {
                 queue,
                 "blocked for " + symptom.duration().toSeconds() + " s by the message at offset[" + offset
                         + "], which was delivered and is not finished",
-                "fix the consumer, or make the message a dead letter with " + command("skip", queue, offset));
+                skipRemedy(queue, offset));
+    }
+
+    Stall keyBlocked(GroupQueue queue, Symptom symptom, long offset) {
+        return stall(
+                queue,
+                "waiting in one key for " + symptom.duration().toSeconds() + " s for the message at offset[" + offset
+                        + "], which was delivered and is not finished, and does not block other keys",
+                skipRemedy(queue, offset));
+    }
+
+    /** A new master does not know for how long. */
+    Stall stillBlocked(GroupQueue queue, long offset, int retries, boolean ordersKeys) {
+        return stall(
+                queue,
+                (ordersKeys ? "waiting in one key for" : "blocked by") + " the message at offset[" + offset
+                        + "], which is not finished after " + retries + " retries",
+                skipRemedy(queue, offset));
+    }
+
+    private String skipRemedy(GroupQueue queue, long offset) {
+        return "fix the consumer, or make the message a dead letter with " + command("skip", queue, offset);
     }
 
     Stall blockedByExpired(GroupQueue queue, Symptom symptom) {

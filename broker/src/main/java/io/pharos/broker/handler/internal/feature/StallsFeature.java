@@ -65,16 +65,21 @@ public final class StallsFeature implements Feature {
     private final Duration timeout;
     private final StallTexts texts;
     private final IgnoredRedirects redirects;
+    private final EarlierRetries earlier;
 
     private Map<GroupTopic, ProgressTracker> trackers = Map.of();
     private volatile Map<String, List<Stall>> found = Map.of();
 
     private volatile Scan latest;
 
+    /** When the scans last found that this broker was no master, or else when it started. */
+    private long notMasterNanos;
+
     private record GroupTopic(String group, String topic) {}
 
     /** It looks at groups as the repairs do, so that it names the message that a skip would take. */
-    public StallsFeature(FeatureContext context, Role role, RepairFeature repairs) {
+    public StallsFeature(FeatureContext context, Role role, RepairFeature repairs, EarlierRetries earlier) {
+        this.earlier = earlier;
         this.context = context;
         this.role = role;
         this.repairs = repairs;
@@ -83,6 +88,7 @@ public final class StallsFeature implements Feature {
         texts = new StallTexts(context.config().get().identity().name());
         redirects = new IgnoredRedirects(context.clock(), timeout);
         latest = new Scan();
+        notMasterNanos = latest.now;
         context.memory().report(limitOf(() -> latest));
     }
 
@@ -136,6 +142,8 @@ public final class StallsFeature implements Feature {
             // Pop consumers send no heartbeats here, unless their gRPC calls enter through this master.
             popped.keySet().removeAll(online.keySet());
             popped.forEach((group, topics) -> topics.forEach(topic -> scan.tryCheck(group, topic, true, true)));
+        } else {
+            notMasterNanos = scan.now;
         }
         trackers = scan.lagging;
         found = scan.stalls;
@@ -246,7 +254,12 @@ public final class StallsFeature implements Feature {
             boolean isOrdered = pops
                     ? PopMode.ordersQueues(config)
                     : repairs.clients().locks().isAnyHeld(name);
-            tracker.scan(now, new Mode(pops, isOrdered, mode.maxInflight() == 1), limit, owed).stream()
+            boolean ordersKeys = mode.maxInflight() == 1;
+            List<Symptom> symptoms = tracker.scan(now, new Mode(pops, isOrdered, ordersKeys), limit, owed);
+            if (symptoms.isEmpty() && (isOrdered || ordersKeys) && now - notMasterNanos < 2 * timeout.toNanos()) {
+                checkEarlier(name, owed, ordersKeys);
+            }
+            symptoms.stream()
 
                     // A wait for pops or for moved keys has a finding of its own.
                     .filter(symptom -> !abandoned.contains(
@@ -258,8 +271,20 @@ public final class StallsFeature implements Feature {
                                     symptom.queue().first()))
                     .limit(MAX_STALLS_PER_GROUP)
                     .forEach(symptom -> describe(
-                                    new GroupQueue(name, topic, symptom.queue().queueId()), symptom)
+                                    new GroupQueue(name, topic, symptom.queue().queueId()), symptom, ordersKeys)
                             .ifPresent(stall -> add(name, stall)));
+        }
+
+        /** A group that was stuck before a restart must not look healthy until the timeout has passed again. */
+        private void checkEarlier(String group, List<Queue> owed, boolean ordersKeys) {
+            for (Queue queue : owed) {
+                if (queue.unconsumed() > 0) {
+                    GroupQueue key = new GroupQueue(group, queue.topic(), queue.queueId());
+                    earlier.of(group, queue, timeout)
+                            .ifPresent(
+                                    retries -> add(group, texts.stillBlocked(key, queue.first(), retries, ordersKeys)));
+                }
+            }
         }
 
         private void add(String group, Stall stall) {
@@ -287,13 +312,15 @@ public final class StallsFeature implements Feature {
     }
 
     /** A consumer need not commit the messages that its filter rejects, so they block nothing. */
-    private Optional<Stall> describe(GroupQueue queue, Symptom symptom) {
+    private Optional<Stall> describe(GroupQueue queue, Symptom symptom, boolean ordersKeys) {
         return switch (symptom.cause()) {
             case BLOCKED ->
                 skips.isAtExpiredMessage(queue, symptom.queue())
                         ? Optional.of(texts.blockedByExpired(queue, symptom))
                         : skips.oldestDelivered(queue, symptom.queue()).stream()
-                                .mapToObj(offset -> texts.blocked(queue, symptom, offset))
+                                .mapToObj(offset -> ordersKeys
+                                        ? texts.keyBlocked(queue, symptom, offset)
+                                        : texts.blocked(queue, symptom, offset))
                                 .findFirst();
             case NOT_RECEIVED -> Optional.of(whyNotReceived(queue, symptom));
             case FALLING_BEHIND -> Optional.of(texts.fallingBehind(queue, symptom));

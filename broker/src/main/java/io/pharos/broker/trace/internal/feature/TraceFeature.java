@@ -12,6 +12,7 @@ import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.frontend.internal.TraceWriter;
 import io.pharos.broker.request.internal.Action;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.trace.internal.LastFailures;
 import io.pharos.broker.trace.internal.Tracer;
 import io.pharos.protocol.extension.FindWaitingMessages;
 import io.pharos.protocol.extension.TraceEvent;
@@ -28,9 +29,11 @@ public final class TraceFeature implements Feature {
     private final FeatureContext context;
     private final StorageFeature storage;
     private final Tracer tracer;
+    private final LastFailures failures;
     private final TraceWriter writer;
 
-    public TraceFeature(FeatureContext context, Tracer.Sources sources, TraceWriter writer) {
+    public TraceFeature(FeatureContext context, Tracer.Sources sources, TraceWriter writer, LastFailures failures) {
+        this.failures = failures;
         this.context = context;
         this.writer = writer;
         storage = sources.storage();
@@ -50,7 +53,8 @@ public final class TraceFeature implements Feature {
                 .on(
                         admin,
                         TraceMessage.SPEC,
-                        Handler.answering((request, exchange) -> Reply.ok(TraceEvent.encode(tracer.trace(request)))))
+                        Handler.answering((request, exchange) ->
+                                Reply.ok(TraceEvent.encode(failures.addTo(tracer.trace(request), request.topic())))))
                 .on(
                         admin,
                         FindWaitingMessages.SPEC,

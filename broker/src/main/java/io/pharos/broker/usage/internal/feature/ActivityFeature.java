@@ -14,6 +14,7 @@ import io.pharos.broker.retry.internal.ResentLetters;
 import io.pharos.broker.stats.Statistics;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.usage.internal.ActivityReport;
+import io.pharos.broker.usage.internal.FinishedCounts;
 import io.pharos.broker.usage.internal.PendingLetters;
 import io.pharos.broker.usage.internal.TopicSizes;
 import io.pharos.protocol.frame.Reply;
@@ -58,6 +59,7 @@ public final class ActivityFeature implements Feature {
                 sources.lag,
                 sources.ages,
                 lite::measuredLag,
+                new FinishedCounts(),
                 clock);
         letters = new PendingLetters(topics, sources.lag, sources.ages, sources.settled);
     }

@@ -37,7 +37,7 @@ function details(message) {
                 [t("Offset ID"), el("a", { href: url }, message.offsetId)],
                 [t("Producer"), message.bornHost],
                 [t("Created"), dateTime(message.bornTime)],
-                [t("Retries"), number(message.reconsumeTimes)],
+                [t("Retries before this copy"), number(message.reconsumeTimes)],
             ]),
             el("h3", t("Properties")),
             facts(Object.entries(message.properties)),

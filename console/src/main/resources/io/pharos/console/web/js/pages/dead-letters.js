@@ -21,8 +21,8 @@ const CAUSE = "PHAROS_FAILURE_CAUSE";
 export function lettersBanner({ name, deadLetters }) {
     if (!deadLetters?.growing || !deadLetters.oldest || !deadLetters.newest) return null;
     const { pending, oldest, newest } = deadLetters;
-    return banner("bad", t("Making dead letters since {0}", dateTime(oldest).slice(0, 19)), [
-        t("Pending: {0}. The newest is {1} old.", number(pending), duration(Date.now() - Date.parse(newest))),
+    return banner("bad", t("The last dead letter was made {0} ago", duration(Date.now() - Date.parse(newest))), [
+        t("Pending: {0}. The oldest is from {1}.", number(pending), dateTime(oldest).slice(0, 19)),
         " ",
         el("a", { href: path`/groups/${name}/dead-letters` }, t("Show their causes")),
     ]);
@@ -194,7 +194,7 @@ function Letters({ group, pending = 0, filter, onExport }) {
                   messages.some(({ properties }) => !properties[CAUSE]) &&
                       el(
                           "div.card-footer",
-                          t("Only Pharos's client records a cause. Turn that on with recordFailureCause()."),
+                          t("A cause comes from recordFailureCause() in Pharos's client, or from an HTTP consumer."),
                       ),
               ),
     );

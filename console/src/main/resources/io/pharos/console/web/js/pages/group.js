@@ -5,12 +5,13 @@ import { count, duration, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
 import { path } from "../router.js";
 import { action, deleteAction, formDialog } from "../ui/dialog.js";
-import { ageChart, delivered, failureChart, History, lagChart, rateChart } from "../ui/history.js";
+import { ageChart, consumed, delivered, failureChart, History, lagChart, rateChart } from "../ui/history.js";
 import { badge, card, meter, page, stats, tabs } from "../ui/parts.js";
 import { banner, emptyState, loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
 import { DeadLetters, lettersBanner } from "./dead-letters.js";
 import { EditGroup } from "./group-dialogs.js";
+import { failingMessages, retryPolicy } from "./group-failures.js";
 import { blockedKeys } from "./group-keys.js";
 import { groupStatus, memberCount } from "./groups.js";
 import { laneTable } from "./lanes.js";
@@ -187,11 +188,17 @@ const riskBanner = ({ atRisk }) =>
     );
 
 /** @param {Api.Group} group */
-const charts = ({ name, broadcasting }) =>
-    h(History, {
+function charts({ name, broadcasting, retryPolicy: { overrides } }) {
+    const knowsRetries = !overrides.some(({ retriesUnseen }) => retriesUnseen);
+    const progress = broadcasting
+        ? [rateChart(delivered())]
+        : [rateChart(consumed(), delivered()), lagChart(), ageChart()];
+    return h(History, {
         path: path`/groups/${name}/history`,
-        specs: [rateChart(delivered()), ...(broadcasting ? [] : [lagChart(), ageChart()]), failureChart()],
+        specs: [...progress, failureChart(knowsRetries)],
+        note: !knowsRetries && t("A member retries inside its client, and does not report its retries."),
     });
+}
 
 /** @type {Record<string, (group: Api.Group) => Children>} */
 const VIEWS = {
@@ -266,14 +273,16 @@ export function Group({ name, tab }) {
                 [`${base}/members`, t("Members"), tab === "members"],
                 [`${base}/dead-letters`, t("Dead letters"), tab === "dead-letters"],
             ]),
-            view ? view(group) : el("div.stack", blockedKeys(group), queues(group)),
+            view
+                ? view(group)
+                : el("div.stack", failingMessages(group), blockedKeys(group), queues(group), retryPolicy(group)),
         ];
     };
     const badges = current && [
         groupStatus({ ...current, members: current.members.length, findings: current.findings.length }, complete),
         current.ordered && badge("info", t("Ordered group")),
         ...Object.entries(current.attributes)
-            .filter(([key]) => key !== "consume.paused")
+            .filter(([key]) => key !== "consume.paused" && key !== "retry.backoff")
             .map(([key, value]) => badge("plain", `${key}=${value}`)),
     ];
     return page({ title: name, parent: [t("Consumer groups"), "/groups"], badges, actions }, loaded(resource, content));

@@ -3,7 +3,7 @@ import { useResource } from "../api.js";
 import { el } from "../dom.js";
 import { count } from "../format.js";
 import { t } from "../i18n.js";
-import { charts, delivered, lagChart, produced, rangePicker, rateChart, useHistory } from "../ui/history.js";
+import { charts, consumed, delivered, lagChart, produced, rangePicker, rateChart, useHistory } from "../ui/history.js";
 import { excerpt } from "../ui/listing.js";
 import { badge, card, page, stats } from "../ui/parts.js";
 import { Findings } from "./findings.js";
@@ -25,6 +25,7 @@ const toPoint = ({ timeMillis, inPerSecond, outPerSecond, lag }) => ({
     complete: true,
     producedPerSecond: inPerSecond,
     deliveredPerSecond: outPerSecond,
+    consumedPerSecond: null,
     retriesPerSecond: 0,
     deadLettersPerSecond: 0,
     lag,
@@ -65,10 +66,10 @@ export function Overview() {
                     nameServers > 0 && `/ ${replicas.length}`,
                 ],
                 [t("Produced"), count(latest?.inPerSecond), t("msg/s")],
-                [t("Consumed"), count(latest?.outPerSecond), t("msg/s")],
+                [t("Delivered"), count(latest?.outPerSecond), t("msg/s")],
                 [t("Consumer lag"), count(latest?.lag), typeof latest?.lag === "number" && t("messages")],
             ]),
-            charts(points, [rateChart(produced(), delivered(t("Consumed"))), lagChart()]),
+            charts(points, [rateChart(produced(), hasHistory ? consumed() : delivered()), lagChart()]),
             el(
                 "div.columns.wide-first",
                 card(t("Cluster"), null, topology(cluster)),

@@ -7,7 +7,7 @@ import { MessageBrowser } from "../messages/browser.js";
 import { path } from "../router.js";
 import { brokerChips } from "../ui/broker-chips.js";
 import { action, deleteAction } from "../ui/dialog.js";
-import { ageChart, delivered, failureChart, History, lagChart, produced, rateChart } from "../ui/history.js";
+import { ageChart, consumed, failureChart, History, lagChart, produced, rateChart } from "../ui/history.js";
 import { badge, card, chips, meter, page, permissionBadge, stats, tabs } from "../ui/parts.js";
 import { loaded } from "../ui/states.js";
 import { pagedTable, table } from "../ui/table.js";
@@ -76,7 +76,7 @@ function Charts({ topic }) {
     return h(History, {
         path: path`/topics/${topic}/history`,
         specs: seesCluster
-            ? [rateChart(produced(), delivered()), lagChart(), ageChart(), failureChart()]
+            ? [rateChart(produced(), consumed()), lagChart(), ageChart(), failureChart()]
             : [rateChart(produced())],
         note: seesCluster ? t("Summed over the topic's groups.") : t("Each group's page has its own charts."),
     });

@@ -18,7 +18,8 @@ const line = (label, color, value) => ({ label, color, value });
 
 export const produced = () => line(t("Produced"), "#4f7cff", (point) => point.producedPerSecond);
 /** A consumer that fetches ahead receives more than it finishes, so this can look healthy while the lag grows. */
-export const delivered = (label = t("Delivered")) => line(label, "#14b8a6", (point) => point.deliveredPerSecond);
+export const delivered = () => line(t("Delivered"), "#94a3b8", (point) => point.deliveredPerSecond);
+export const consumed = () => line(t("Consumed"), "#14b8a6", (point) => point.consumedPerSecond);
 
 /** @type {(...series: import("./chart.js").Series[]) => ChartSpec} */
 export const rateChart = (...series) => ({ title: t("Throughput"), unit: t("msg/s"), series });
@@ -38,12 +39,17 @@ export const ageChart = () => ({
     formatSeconds: (seconds) => (seconds === 0 ? "0" : duration(seconds * 1000)),
 });
 
-/** @returns {ChartSpec} */
-export const failureChart = () => ({
+/**
+ * @param {boolean} knowsRetries false if a member retries without reporting it, so that the line would be too low
+ * @returns {ChartSpec}
+ */
+export const failureChart = (knowsRetries = true) => ({
     title: t("Retries and dead letters"),
     unit: t("per minute"),
     series: [
-        line(t("Retries"), "#f59e0b", (point) => point.retriesPerSecond * 60),
+        line(t("Retries"), "#f59e0b", ({ retriesPerSecond }) =>
+            knowsRetries || retriesPerSecond > 0 ? retriesPerSecond * 60 : null,
+        ),
         line(t("Dead letters"), "#ef4444", (point) => point.deadLettersPerSecond * 60),
     ],
 });

@@ -1,0 +1,211 @@
+package io.pharos.app.admin.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Scope;
+import io.pharos.admin.internal.group.GroupRetries;
+import io.pharos.admin.internal.group.QueueAges;
+import io.pharos.app.fixture.Messages;
+import io.pharos.app.fixture.OperatedCluster;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.consumer.MessageListener;
+import io.pharos.client.consumer.PopConsumer;
+import io.pharos.client.consumer.PushConsumer;
+import io.pharos.protocol.internal.group.GetActivity;
+import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.message.DelayLevels;
+import io.pharos.suite.internal.Tags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the commands show of a message while it is retried, and of its dead letter. Each test has its own topic and group. */
+@Tag(Tags.INTEGRATION)
+@SuppressWarnings("try") // A consumer only has to run during its block.
+class FailingMessagesTest {
+    private static OperatedCluster cluster;
+    private static BrokerClient broker;
+    private static PharosClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new OperatedCluster(directory, 1);
+        broker = cluster.startBroker("a");
+        client = PharosClient.builder(cluster.addresses())
+                .requestTimeout(Duration.ofMinutes(1))
+                .connect();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private static ConsumerBuilder prepare(String name, String policy, String... bodies) {
+        cluster.ok("topic create " + name + " -q 1");
+        cluster.ok("group create " + name + policy);
+        for (String body : bodies) {
+            Messages.send(broker, name, body, "UNIQ_KEY=" + body);
+        }
+        return client.consumer(name).subscribe(name);
+    }
+
+    private static List<GroupRetries.Failing> failing(String group) {
+        return QueueAges.describe(broker.client(), Scope.ALL, group).value().failing();
+    }
+
+    private static GetActivity.Row activityOf(String group) {
+        return broker.read(new GetActivity(), GetActivity.Answer::decode).groups().stream()
+                .filter(row -> row.name().equals(group))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unordered, 0", "popping, 0", "ordered-popping, 2"})
+    void lastFailureIsShownUntilTheRetrySucceeds(String name, long waiting) {
+        ConsumerBuilder builder =
+                prepare(name, " --backoff 1h", "poison", "second", "third").recordFailureCause();
+        MessageListener listener = message -> {
+            if (message.text().equals("poison") && message.retries() == 0) {
+                throw new IOException("no\ncarrier \u001b[2J");
+            }
+        };
+        if (name.endsWith("popping")) {
+            builder.usePop(Duration.ofMinutes(1));
+        }
+        try (PushConsumer consumer =
+                name.startsWith("ordered") ? builder.listenInOrder(listener) : builder.listen(listener)) {
+            GroupRetries.Failing found =
+                    await().until(() -> failing(name), all -> !all.isEmpty()).get(0);
+
+            assertThat(found)
+                    .extracting("messageId", "topic", "attempt", "waiting", "cause")
+                    .containsExactly("poison", name, 1, waiting, "java.io.IOException: no carrier  [2J");
+            assertThat(Duration.between(found.failed(), found.next())).hasHours(1);
+            assertThat(cluster.ok("group describe " + name)).contains("backoff: 1h", "no carrier");
+            assertThat(cluster.ok("message trace " + name + " --id poison"))
+                    .contains("attempt 1 failed with [java.io.IOException: no carrier", "due at " + found.next());
+
+            cluster.advanceWallClock(Duration.ofHours(1));
+            await().until(() -> failing(name).isEmpty());
+        }
+    }
+
+    @Test
+    void retriesInsideTheClientAreShownAndCounted() {
+        AtomicInteger failures = new AtomicInteger();
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        ConsumerBuilder builder =
+                prepare("ledger", "", "poison", "second").maxRetries(1_000_000).localRetryDelay(Duration.ofMillis(20));
+        try (PushConsumer consumer = builder.listenInOrder(message -> {
+            if (isBroken.get()) {
+                failures.incrementAndGet();
+                throw new IOException("a secret");
+            }
+        })) {
+            await().untilAsserted(() -> assertThat(failing("ledger"))
+                    .singleElement()
+                    .satisfies(found -> {
+                        assertThat(found.attempt()).isGreaterThan(3);
+                        assertThat(found.waiting()).isEqualTo(1);
+                        assertThat(found.cause())
+                                .as("the application records none")
+                                .isNull();
+                    }));
+            assertThat(cluster.ok("group describe ledger")).contains("has its own limit of 1000000 and delay of 20ms");
+            assertThat(activityOf("ledger")).extracting("delivered", "finished").containsExactly(2L, 0L);
+
+            isBroken.set(false);
+            await().untilAsserted(() -> assertThat(activityOf("ledger"))
+                    .extracting("failures", "finished")
+                    .containsExactly((long) failures.get(), 2L));
+            assertThat(failing("ledger")).isEmpty();
+        }
+    }
+
+    @Test
+    void deadLettersAreCountedAndSelectedByTheirCause() {
+        ConsumerBuilder builder =
+                prepare("parcels", " --max-retries 0", "41", "42", "x").recordFailureCause();
+        try (PushConsumer consumer = builder.listen(message -> {
+            throw message.text().equals("x")
+                    ? new IOException("offline")
+                    : new IOException("it weighs " + message.text() + " kg");
+        })) {
+            await().untilAsserted(
+                            () -> assertThat(cluster.ok("dlq list parcels --by-cause"))
+                                    .matches(
+                                            "(?s)PENDING[^\\n]*\\n *2 [^\\n]*IOException: it weighs\\n *1 [^\\n]*IOException: offline\\n"));
+        }
+        assertThat(cluster.ok("dlq list parcels --cause weighs"))
+                .contains("CAUSE", "weighs 41 kg")
+                .doesNotContain("offline");
+    }
+
+    @Test
+    void keyThatWasStuckBeforeARestartIsReportedAtTheFirstScan(@TempDir Path directory) throws Exception {
+        try (OperatedCluster own = new OperatedCluster(directory, 1)) {
+            BrokerClient first = own.startBroker("a", "stuckQueueSeconds=30");
+            own.ok("topic create orders -q 1");
+            own.ok("group create shipping --attribute key.max.inflight=1");
+            Messages.send(first, "orders", "poison", PopMode.ORDERING_KEY + "=order-7");
+            try (PharosClient app = PharosClient.connect(own.addresses());
+                    PopConsumer consumer =
+                            app.consumer("shipping").subscribe("orders").startPopping()) {
+                for (Duration delay : List.of(Duration.ZERO, Duration.ZERO, Duration.ofDays(1))) {
+                    consumer.changeInvisibleTime(
+                            consumer.receive(1, Duration.ofMinutes(5), Duration.ofMinutes(1))
+                                    .get(0),
+                            delay);
+                }
+            }
+            own.stopBroker("a");
+            own.advanceWallClock(Duration.ofMinutes(1));
+            BrokerClient restarted = own.startBroker("a");
+
+            try (PharosClient app = PharosClient.connect(own.addresses());
+                    PushConsumer consumer = app.consumer("shipping")
+                            .subscribe("orders")
+                            .usePop(Duration.ofMinutes(1))
+                            .listen(message -> {})) {
+                assertThat(await().until(() -> restarted.stalls("shipping"), stalls -> !stalls.isEmpty())
+                                .get(0)
+                                .problem())
+                        .isEqualTo(
+                                "waiting in one key for the message at offset[0], which is not finished after 2 retries");
+            }
+        }
+    }
+
+    @Test
+    void backoffSurvivesARestartAndBecomesADelayLevelWithoutTimers(@TempDir Path directory) throws Exception {
+        try (OperatedCluster own = new OperatedCluster(directory, 1)) {
+            own.startBroker("a");
+            own.ok("topic create orders -q 1");
+            own.ok("group create billing --backoff 25m");
+            own.stopBroker("a");
+            BrokerClient restarted = own.startBroker("a", "timerWheelEnable=false");
+
+            Messages.sendBack(restarted, "billing", Messages.send(restarted, "orders", "poison"), 0);
+
+            int queueOfThirtyMinutes = 15;
+            assertThat(restarted.range(DelayLevels.TOPIC, queueOfThirtyMinutes).max())
+                    .isEqualTo(1);
+        }
+    }
+}
