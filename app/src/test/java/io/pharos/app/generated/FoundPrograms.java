@@ -8,11 +8,12 @@ import io.pharos.app.generated.model.Topic;
 import io.pharos.app.generated.step.ClientSteps.UseClient;
 import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.Reset;
-import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.GroupSteps.SetRetryPolicy;
 import io.pharos.app.generated.step.KeySteps;
 import io.pharos.app.generated.step.LaneSteps;
 import io.pharos.app.generated.step.LiteSteps;
+import io.pharos.app.generated.step.MachineSteps;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.Restart;
@@ -24,6 +25,7 @@ import io.pharos.app.generated.step.ProducerSteps.RepeatSend;
 import io.pharos.app.generated.step.ProducerSteps.SendSingly;
 import io.pharos.app.generated.step.ProducerSteps.SendTimed;
 import io.pharos.app.generated.step.ProducerSteps.SendWithKey;
+import io.pharos.app.generated.step.PullSteps;
 import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
 import io.pharos.app.generated.step.RepairSteps.Purge;
@@ -53,6 +55,23 @@ final class FoundPrograms {
     private static final Step POP_ONE = new Pop(GROUP, QUEUE, false, 1, true);
 
     static final Map<String, Program> ALL = Map.ofEntries(
+            Map.entry(
+                    "a backoff and its waiting retry outlast a change of the master",
+                    Regressions.program(
+                            Topology.ELECTED,
+                            new SetRetryPolicy(GROUP, 2),
+                            SEND,
+                            PULL,
+                            new PullSteps.Fail(GROUP, 0, false),
+                            new MachineSteps.MoveMaster(),
+                            new PullSteps.PullRetries(GROUP),
+                            new Advance(1),
+                            new PullSteps.PullRetries(GROUP),
+                            new PullSteps.Fail(GROUP, 0, false),
+                            new Advance(6),
+                            new PullSteps.PullRetries(GROUP),
+                            new Advance(1),
+                            new PullSteps.PullRetries(GROUP))),
             single(
                     "a late recall over gRPC is no server error",
                     new UseClient(Clients.Kind.GRPC),
@@ -97,7 +116,7 @@ final class FoundPrograms {
                     SEND),
             single(
                     "messages that a reset skips become no dead letters",
-                    new SetMaxRetries(GROUP, 0),
+                    new SetRetryPolicy(GROUP, 0),
                     SEND,
                     POP,
                     new Reset(GROUP, TOPIC, Reset.Target.LATEST),
@@ -151,7 +170,7 @@ final class FoundPrograms {
             single(
                     "a Java consumer that has closed uses no last attempt",
                     new UseClient(Clients.Kind.JAVA),
-                    new SetMaxRetries(GROUP, 0),
+                    new SetRetryPolicy(GROUP, 0),
                     SEND,
                     new Pop(GROUP, QUEUE, true, 32, false)),
             single(
@@ -176,7 +195,7 @@ final class FoundPrograms {
             twoGroups(
                     "a lost pop consumer uses no last attempt, although its group has pulled meanwhile",
                     new UseClient(Clients.Kind.GRPC),
-                    new SetMaxRetries(GROUP, 0),
+                    new SetRetryPolicy(GROUP, 0),
                     SEND,
                     new Pop(GROUP, QUEUE, true, 32, false),
                     new Pull(GROUP, 1, new QueueRef(TOPIC, "a", 0), 32, false),

@@ -19,8 +19,8 @@ import io.pharos.app.generated.step.GroupSteps.CreateGroup;
 import io.pharos.app.generated.step.GroupSteps.DeleteGroup;
 import io.pharos.app.generated.step.GroupSteps.Resend;
 import io.pharos.app.generated.step.GroupSteps.Reset;
-import io.pharos.app.generated.step.GroupSteps.SetMaxRetries;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
+import io.pharos.app.generated.step.GroupSteps.SetRetryPolicy;
 import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.MoveMaster;
@@ -280,7 +280,7 @@ final class StepKinds {
                         1,
                         dice -> createGroup(dice, dice.group()),
                         io.pharos.protocol.broker.CreateGroup.SPEC),
-                kind(SetMaxRetries.class, 2, dice -> new SetMaxRetries(dice.group(), dice.between(0, 2)))
+                kind(SetRetryPolicy.class, 2, dice -> new SetRetryPolicy(dice.group(), dice.between(0, 2)))
                         .of(GROUP_CHANGES),
                 kind(
                                 DeleteGroup.class,

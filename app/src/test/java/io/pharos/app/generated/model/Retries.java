@@ -12,6 +12,8 @@ public final class Retries {
     private final List<Retry> waiting = new ArrayList<>();
     private final List<Failed> deadLetters = new ArrayList<>();
 
+    private List<Integer> backoff = List.of();
+
     /** A message with the queue that it came from. */
     public record Failed(Message message, Queue origin) {
         String broker() {
@@ -23,7 +25,15 @@ public final class Retries {
     private record Retry(Failed failed, int count, long dueAt, boolean owed) {}
 
     void retry(Failed failed, int retriesSoFar, long now) {
-        waiting.add(new Retry(failed, retriesSoFar + 1, now + Model.minutes(FIRST_LEVEL + retriesSoFar), true));
+        int minutes = backoff.isEmpty()
+                ? FIRST_LEVEL + retriesSoFar
+                : backoff.get(Math.min(retriesSoFar, backoff.size() - 1));
+        waiting.add(new Retry(failed, retriesSoFar + 1, now + Model.minutes(minutes), true));
+    }
+
+    /** The delays of later failures, in minutes. The last one repeats, and none means the default. */
+    public void setBackoff(List<Integer> minutes) {
+        backoff = minutes;
     }
 
     /** Whether no retry waits. */

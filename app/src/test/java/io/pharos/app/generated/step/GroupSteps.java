@@ -3,6 +3,7 @@ package io.pharos.app.generated.step;
 import io.pharos.admin.internal.access.NameCleanup;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.admin.internal.group.GroupChange;
 import io.pharos.admin.internal.group.OffsetReset;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.app.generated.model.Group;
@@ -12,8 +13,10 @@ import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.app.generated.model.Topic;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** What operators do with consumer groups, their offsets and their dead letters. */
 public final class GroupSteps {
@@ -46,11 +49,22 @@ public final class GroupSteps {
         }
     }
 
-    /** {@code pharos group update --max-retries}. */
-    public record SetMaxRetries(String group, int maxRetries) implements Change {
+    /** {@code pharos group update --max-retries --backoff}. The backoff lists minutes, and is empty for the default. */
+    public record SetRetryPolicy(String group, int maxRetries, List<Integer> backoff) implements Change {
+        /** With one delay for each retry, which is shorter or longer than the default. */
+        public SetRetryPolicy(String group, int maxRetries) {
+            this(group, maxRetries, List.of(1, 7).subList(0, Math.min(maxRetries, 2)));
+        }
+
+        private String delays() {
+            return backoff.isEmpty()
+                    ? "default"
+                    : backoff.stream().map(minutes -> minutes + "m").collect(Collectors.joining(","));
+        }
+
         @Override
         public String sentence() {
-            return "Give group " + group + " " + maxRetries + " retries";
+            return "Give group " + group + " " + maxRetries + " retries and the backoff " + delays();
         }
 
         @Override
@@ -60,8 +74,10 @@ public final class GroupSteps {
 
         @Override
         public void run(World world) {
-            World.succeed(new GroupAdmin(world.admin()).update(Scope.ALL, group, maxRetries, Map.of()));
+            World.succeed(new GroupAdmin(world.admin())
+                    .update(Scope.ALL, group, new GroupChange(maxRetries, null, Map.of()).withBackoff(delays())));
             world.model.group(group).setMaxRetries(maxRetries);
+            world.model.group(group).retries().setBackoff(backoff);
         }
     }
 
