@@ -5,6 +5,7 @@ import io.pharos.bench.baseline.BaselineBenchmark;
 import io.pharos.bench.broker.BrokerBenchmark;
 import io.pharos.bench.cli.CliBenchmark;
 import io.pharos.bench.client.ClientBenchmark;
+import io.pharos.bench.client.FailuresBenchmark;
 import io.pharos.bench.console.ConsoleBenchmark;
 import io.pharos.bench.deferred.DeferredBenchmark;
 import io.pharos.bench.developer.DeveloperBenchmark;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Command;
             GrpcBenchmark.class,
             HttpBenchmark.class,
             ClientBenchmark.class,
+            FailuresBenchmark.class,
             SpringBenchmark.class,
             BrokerBenchmark.class,
             BaselineBenchmark.class,
