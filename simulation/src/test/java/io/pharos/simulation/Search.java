@@ -1,6 +1,5 @@
 package io.pharos.simulation;
 
-import java.util.Arrays;
 import io.pharos.simulation.rule.Excuse;
 import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.run.Run;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;

@@ -18,7 +18,8 @@ import org.objectweb.asm.ClassReader;
 
 /** Starts a JVM in which all time, threads and sockets are simulated. */
 final class SimulationJvm {
-    private static final List<String> FORWARDED = List.of("soak", "seed", "minutes", "scenario", "shrink", "subject", "twice");
+    private static final List<String> FORWARDED =
+            List.of("soak", "seed", "minutes", "scenario", "shrink", "subject", "twice");
 
     private SimulationJvm() {}
 

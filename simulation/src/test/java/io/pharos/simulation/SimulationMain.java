@@ -1,9 +1,9 @@
 package io.pharos.simulation;
 
-import io.prometheus.metrics.core.util.Scheduler;
 import io.pharos.simulation.run.Run;
 import io.pharos.simulation.scenario.Scenario;
 import io.pharos.suite.internal.Soak;
+import io.prometheus.metrics.core.util.Scheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -118,7 +118,10 @@ public final class Applications {
         if (consumer != null && !readings.containsKey(group)) {
             boolean fails = words.contains("failing");
             operator.run("group create " + group + consumer.groupOptions()
-                    + (fails ? Subscription.policyOptions(consumer.way(), !consumer.groupOptions().isEmpty()) : ""));
+                    + (fails
+                            ? Subscription.policyOptions(
+                                    consumer.way(), !consumer.groupOptions().isEmpty())
+                            : ""));
             beginReading(group, fails);
         }
         boolean sharesKeys = options.get(name).contains("shared");

@@ -1,6 +1,5 @@
 package io.pharos.simulation.history;
 
-import java.util.function.Function;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.internal.runtime.Simulator;
 import io.pharos.simulation.scenario.Step.Verb;
@@ -11,9 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /** What applications and the operator have seen in one run, and what was done to the servers. The rules judge only this. */
 public final class History {
@@ -68,7 +67,8 @@ public final class History {
                         sends.stream().map(send -> String.format(Locale.ROOT, "%13.7f %s", send.end(), send.queue())),
                         readings.stream()
                                 .flatMap(reading -> reading.processed.entrySet().stream())
-                                .map(done -> String.format(Locale.ROOT, "%13.7f %d", done.getValue(), done.getKey().id)))
+                                .map(done ->
+                                        String.format(Locale.ROOT, "%13.7f %d", done.getValue(), done.getKey().id)))
                 .flatMap(Function.identity())
                 .sorted()
                 .toList();

@@ -98,9 +98,10 @@ public final class AccessRule {
         }
         if (admission.revocation().is("topic delete")
                 && history.commands("broker remove")
-                        .anyMatch(removal -> removal.start() >= admission.revocation().end()
-                                && removal.start() < admission.time()
-                                && !removal.is("broker remove " + admission.group()))) {
+                        .anyMatch(removal ->
+                                removal.start() >= admission.revocation().end()
+                                        && removal.start() < admission.time()
+                                        && !removal.is("broker remove " + admission.group()))) {
             return Excuse.TOPIC_KEPT;
         }
         return conditions.isAloneWith(admission.group(), admission.revocation(), from, admission.time())

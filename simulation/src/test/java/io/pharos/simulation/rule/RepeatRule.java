@@ -1,7 +1,5 @@
 package io.pharos.simulation.rule;
 
-import java.util.function.Function;
-import java.util.stream.IntStream;
 import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.MemberEvent;
@@ -12,7 +10,9 @@ import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Step.Verb;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Each repeat has one of the causes of the guarantees, and a message that fails gets exactly the attempts and delays of its group's policy. */
@@ -41,7 +41,9 @@ public final class RepeatRule {
                         .filter(send -> send.copies.size() > 1 && excuses.isMissing(excuseForCopies(send)))
                         .map(send ->
                                 Finding.of(Finding.Kind.STORED_TWICE, send.program(), "%s: %s", send, send.copies)),
-                history.readings.stream().flatMap(reading -> Stream.of(repeats(reading), earlyRetries(reading), earlyLetters(reading)).flatMap(Function.identity())));
+                history.readings.stream()
+                        .flatMap(reading -> Stream.of(repeats(reading), earlyRetries(reading), earlyLetters(reading))
+                                .flatMap(Function.identity())));
     }
 
     private Excuse excuseForCopies(Send send) {
@@ -210,8 +212,9 @@ public final class RepeatRule {
     private static boolean isRetriedEarly(Reading reading, Send send) {
         List<Delivery> all = reading.deliveriesOf(send);
         return IntStream.range(1, all.size())
-                .anyMatch(failures -> all.get(failures).start() - all.get(failures - 1).end()
-                        < 0.9 * Subscription.backoffSeconds(reading.way, reading.isOrdered, failures));
+                .anyMatch(failures ->
+                        all.get(failures).start() - all.get(failures - 1).end()
+                                < 0.9 * Subscription.backoffSeconds(reading.way, reading.isOrdered, failures));
     }
 
     private Stream<Finding> earlyLetters(Reading reading) {

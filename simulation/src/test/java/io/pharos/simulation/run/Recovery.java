@@ -1,6 +1,5 @@
 package io.pharos.simulation.run;
 
-import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.client.Applications;
 import io.pharos.simulation.cluster.Faults;
 import io.pharos.simulation.cluster.Operator;
@@ -14,6 +13,7 @@ import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.rule.LossRule;
 import io.pharos.simulation.rule.SendRule;
 import io.pharos.simulation.scenario.Names;
+import io.pharos.simulation.scenario.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -251,8 +251,7 @@ public final class Generator {
         int seconds = script.between(3, 40);
         script.add(
                 "at %s %s",
-                script.chance(60) ? "1 topic" : moment(commands[0]),
-                script.chance(30) ? "interrupt" : outage(seconds));
+                script.chance(60) ? "1 topic" : moment(commands[0]), script.chance(30) ? "interrupt" : outage(seconds));
         script.run(commands[0]);
         script.pause(seconds, seconds + 30);
         script.add("retry");
