@@ -47,10 +47,16 @@ public final class CommandRule {
                 && history.commands.stream()
                         .filter(other -> other != command && other.start() <= command.end())
                         .filter(other -> other.line.matches("(user delete|acl revoke|topic delete) " + name + " .*"))
-                        .noneMatch(removal -> removal.line.equals(command.line)
-                                ? removal.hasSucceeded() && !isUndone(removal, command)
-                                        || removal.overlaps(command.start(), command.end())
-                                : !isUndone(removal, command));
+                        .noneMatch(removal -> hasRemovedSubject(removal, command));
+    }
+
+    /** An earlier attempt that has failed is no reason for its repeat to fail. */
+    private boolean hasRemovedSubject(Command removal, Command command) {
+        if (!removal.line.equals(command.line)) {
+            return !isUndone(removal, command);
+        }
+        return removal.overlaps(command.start(), command.end())
+                || (removal.hasSucceeded() && !isUndone(removal, command));
     }
 
     private boolean isUndone(Command removal, Command command) {

@@ -20,8 +20,12 @@ final class DeliveryScenario {
     void write() {
         cluster();
         clients();
-        for (int episodes = script.between(3, 5); episodes > 0; episodes--) {
-            episode();
+        for (int episodes = script.between(2, 4); episodes > 0; episodes--) {
+            if (script.chance(40)) {
+                faultsInQuickSuccession();
+            } else {
+                episode();
+            }
         }
     }
 
@@ -100,6 +104,25 @@ final class DeliveryScenario {
         }
     }
 
+    /** The rules for losses and repeats need no calm, so many short faults find more for the same time. */
+    private void faultsInQuickSuccession() {
+        for (int faults = script.between(5, 10); faults > 0; faults--) {
+            String group = script.oneOf(script.groups);
+            if (script.chance(12)) {
+                script.add("powercut 0");
+            } else if (script.elected.contains(group)) {
+                String verb = script.oneOf(List.of("kill", "kill", "unplug", "freeze", "isolate", "cut", "break"));
+                String role = script.chance(60) ? "master" : "slave";
+                script.add("%s %s-%s %d %s", verb, group, role, script.between(2, 15), verb.equals("cut") ? group : "");
+            } else {
+                String verb = script.oneOf(List.of("kill", "kill", "unplug", "unplug", "break", "reset"));
+                script.add("%s %s %d", verb, script.serversOf(group), script.between(1, 5));
+            }
+            script.pause(1, 15);
+        }
+        script.pause(15, 30);
+    }
+
     private void applicationFails() {
         String consumer = script.oneOf(consumers);
         int kind = script.between(0, 99);
@@ -128,7 +151,7 @@ final class DeliveryScenario {
             }
             String verb = script.oneOf(List.of("kill", "kill", "unplug", "freeze", "isolate", "break", "fill", "wipe"));
             // With a slave that is behind, a lost disk would leave the only copy to a forced election.
-            script.add("%s %s-master %d all", verb.equals("wipe") && kind < 55 ? "kill" : verb, group, seconds);
+            fail(verb.equals("wipe") && kind < 55 ? "kill" : verb, group + "-master", seconds);
         }
         if (script.chance(25)) {
             script.pause(3, 20);
@@ -140,8 +163,12 @@ final class DeliveryScenario {
     private void serverFails(String group) {
         int seconds = script.between(3, 60);
         String verb = script.oneOf(List.of("kill", "kill", "unplug", "unplug", "break", "fill", "freeze", "reset"));
-        script.add("%s %s %d all", verb, script.serversOf(group), seconds);
+        fail(verb, script.serversOf(group), seconds);
         script.pause(seconds + 5, seconds + 40);
+    }
+
+    private void fail(String verb, String target, int seconds) {
+        script.add("%s %s %d %s", verb, target, seconds, verb.equals("fill") ? "all" : "");
     }
 
     /** Only a backlog shows whether consumers go on while sends cannot. */

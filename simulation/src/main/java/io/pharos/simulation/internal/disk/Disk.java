@@ -42,7 +42,7 @@ public final class Disk {
     public FileChannel open(Path path, OpenOption... options) throws IOException {
         Set<OpenOption> all = new HashSet<>(List.of(options));
         boolean appends = all.contains(StandardOpenOption.APPEND);
-        boolean isSynchronous = all.remove(StandardOpenOption.SYNC) | all.remove(StandardOpenOption.DSYNC);
+        boolean isSynchronous = all.removeAll(Set.of(StandardOpenOption.SYNC, StandardOpenOption.DSYNC));
         if (Files.isDirectory(path)) {
             return FileChannel.open(path, all);
         }
