@@ -72,16 +72,14 @@ class RetryPolicyInteropTest {
         run("topic create " + TOPIC + " --queues 1");
         send();
         for (Kind kind : Kind.values()) {
+            startWithOtherSettings(kind);
             for (int limit : LIMITS) {
                 String group = kind + "-" + limit;
                 create(
                         group,
                         (limit == UNSET ? "" : " --max-retries " + limit)
                                 + (kind == Kind.GRPC_FIFO ? " --ordered" : ""));
-                if (kind == Kind.APACHE_POP) {
-                    admin.call(servers.broker(), new SetRequestMode(TOPIC, group, true, 0));
-                }
-                consumers.start(kind, group, TOPIC, recorder(group));
+                startConsumer(kind, group);
             }
         }
     }
@@ -107,6 +105,23 @@ class RetryPolicyInteropTest {
                         null,
                         false,
                         UTF_8.encode("poison")));
+    }
+
+    /** The group is paused, and has no retry queue. */
+    private static void startWithOtherSettings(Kind kind) throws Exception {
+        String group = kind + "-other";
+        create(group, " --attribute consume.paused=true");
+        String settings = "{\"groupName\":\"%s\",\"retryQueueNums\":0,\"retryMaxTimes\":2,\"consumeMessageOrderly\":%s}"
+                .formatted(group, kind == Kind.GRPC_FIFO);
+        admin.call(servers.broker(), new CreateGroup(GroupConfig.decode(UTF_8.encode(settings))));
+        startConsumer(kind, group);
+    }
+
+    private static void startConsumer(Kind kind, String group) throws Exception {
+        if (kind == Kind.APACHE_POP) {
+            admin.call(servers.broker(), new SetRequestMode(TOPIC, group, true, 0));
+        }
+        consumers.start(kind, group, TOPIC, recorder(group));
     }
 
     @AfterAll
@@ -182,6 +197,25 @@ class RetryPolicyInteropTest {
             assertThat(calls.get(retry) - calls.get(retry - 1) + 1)
                     .as("delay of retry %d", retry)
                     .isGreaterThanOrEqualTo(DELAY_MILLIS.get(Math.min(retry, DELAY_MILLIS.size()) - 1));
+        }
+    }
+
+    @Test
+    void pauseHoldsEachKindAndOnlySendBacksNeedARetryQueue() {
+        for (Kind kind : Kind.values()) {
+            // A consumer of the same kind that has started later has finished.
+            callsUntilDeadLetter(kind + "-2");
+            assertThat(CALLS.get(kind + "-other"))
+                    .as("calls of %s in a pause", kind)
+                    .isEmpty();
+            run("group resume " + kind + "-other");
+        }
+
+        for (Kind kind : Kind.values()) {
+            boolean sendsBack = kind == Kind.LISTENER || kind == Kind.APACHE_PUSH;
+            assertThat(callsUntilDeadLetter(kind + "-other"))
+                    .as("calls of %s", kind)
+                    .hasSize(sendsBack ? 1 : 3);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupRetries;
 import io.pharos.admin.internal.group.QueueAges;
@@ -14,8 +15,10 @@ import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.MessageListener;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PushConsumer;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.group.GetActivity;
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
@@ -189,6 +192,25 @@ class FailingMessagesTest {
                         .isEqualTo(
                                 "waiting in one key for the message at offset[0], which is not finished after 2 retries");
             }
+        }
+    }
+
+    @Test
+    void brokerGroupThatWasDownGetsThePolicy(@TempDir Path directory) throws Exception {
+        try (OperatedCluster own = new OperatedCluster(directory, 1)) {
+            BrokerClient a = own.startBroker("a");
+            own.startBroker("b");
+            own.ok("group create billing --max-retries 3 --backoff 5s,1m");
+            own.stopBroker("b");
+            await().until(() -> !Roster.read(a.client()).registered().contains("b"));
+
+            own.ok("group update billing --max-retries 5 --backoff 1s..10m");
+            BrokerClient b = own.startBroker("b");
+
+            await().untilAsserted(() ->
+                    assertThat(b.groups().get("billing")).isEqualTo(a.groups().get("billing")));
+            assertThat(RetryPolicy.of(b.groups().get("billing")))
+                    .isEqualTo(new RetryPolicy(5, true, RetryBackoff.parse("1s..10m")));
         }
     }
 
