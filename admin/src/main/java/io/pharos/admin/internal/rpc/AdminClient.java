@@ -393,21 +393,20 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private Command exchange(String address, Request request) {
-        return nameServers().contains(address)
+        Command response = nameServers().contains(address)
                 ? silent.call(address, request, sent -> await(address, sent))
                 : await(address, request);
+        if (response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            hasResponse = true;
+        } else if (request instanceof GetBrokerClusterInfo || request instanceof GetRouteInfo) {
+            addFault(address, NameServerFault.OTHER_SERVER);
+        }
+        return response;
     }
 
     private Command await(String address, Request request) {
         try {
-            Command response =
-                    stalls == null ? send(address, request).get() : stalls.call(address, () -> send(address, request));
-            if (response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                hasResponse = true;
-            } else if (request instanceof GetBrokerClusterInfo || request instanceof GetRouteInfo) {
-                addFault(address, NameServerFault.OTHER_SERVER);
-            }
-            return response;
+            return stalls == null ? send(address, request).get() : stalls.call(address, () -> send(address, request));
         } catch (InterruptedException interrupted) {
             throw AdminException.interrupted();
         } catch (ExecutionException failure) {
