@@ -89,6 +89,8 @@ final class FailingConsumers implements AutoCloseable {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
         consumer.setNamesrvAddr(servers.nameServer());
         consumer.setMqClientApiTimeout(TIMEOUT_MILLIS);
+        // If it skips the heartbeat after a rebalance, its pulls are refused until the next one.
+        consumer.setHeartbeatBrokerInterval(1_000);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "*");
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
