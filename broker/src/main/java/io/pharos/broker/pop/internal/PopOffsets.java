@@ -348,11 +348,7 @@ final class PopOffsets {
 
     private long finishedAfter(GroupQueue queue, long committed) {
         PopQueue known = state.find(queue);
-        if (known == null || isReset(queue)) {
-            return 0;
-        }
-        PopQueue.Position position = known.position();
-        return Math.max(0, position.cursor() - position.leases() - position.passedOver() - committed);
+        return known == null || isReset(queue) ? 0 : known.finishedFrom(committed);
     }
 
     /** Whether a consumer offset of the group lies after what it has popped. */

@@ -87,7 +87,7 @@ final class PopQueue {
      *
      * @param consumed all messages before this offset are acknowledged
      */
-    record Position(long consumed, long cursor, int leases, long passedOver) {}
+    record Position(long consumed, long cursor, long passedOver) {}
 
     enum Status {
         UNDELIVERED,
@@ -115,6 +115,14 @@ final class PopQueue {
         return isUndelivered(offset)
                 ? offset
                 : Math.min(cursor, Math.min(leases.ceiling(offset), passedOver.ceiling(offset)));
+    }
+
+    /** How many messages from an offset on are finished. Unfinished ones can lie before it, if they have expired. */
+    synchronized long finishedFrom(long offset) {
+        long leased = leases.size() == 0 || leases.lowestOffset() >= offset
+                ? leases.size()
+                : leases.stream().filter(lease -> lease.offset() >= offset).count();
+        return Math.max(0, cursor - offset - leased - (passedOver.size() - passedOver.countBefore(offset)));
     }
 
     /** Follows the acknowledgements of a group with keys. */
@@ -445,7 +453,6 @@ final class PopQueue {
         return new Position(
                 leases.size() == 0 ? undelivered : Math.min(undelivered, leases.lowestOffset()),
                 cursor,
-                leases.size(),
                 passedOver.size());
     }
 

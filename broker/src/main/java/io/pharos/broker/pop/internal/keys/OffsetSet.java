@@ -46,6 +46,15 @@ public final class OffsetSet {
         return Long.MAX_VALUE;
     }
 
+    /** The number of elements below an offset. */
+    public long countBefore(long offset) {
+        long count = 0;
+        for (int slot = first; slot < end && (indexes[slot] << WORD_SHIFT) < offset; slot++) {
+            count += Long.bitCount(words[slot] & mask(indexes[slot], 0, offset));
+        }
+        return count;
+    }
+
     /** Adds the offsets from one to before another, which are higher than all that were ever added. */
     public void append(long from, long to) {
         for (long index = from >>> WORD_SHIFT; from < to && index << WORD_SHIFT < to; index++) {
