@@ -18,6 +18,7 @@ import io.pharos.app.generated.step.MachineSteps.Advance;
 import io.pharos.app.generated.step.MachineSteps.LoseMessages;
 import io.pharos.app.generated.step.MachineSteps.Restart;
 import io.pharos.app.generated.step.MachineSteps.StartBroker;
+import io.pharos.app.generated.step.MachineSteps.StopBroker;
 import io.pharos.app.generated.step.MessageSteps.Trace;
 import io.pharos.app.generated.step.PopSteps.Pop;
 import io.pharos.app.generated.step.ProducerSteps.Recall;
@@ -28,7 +29,10 @@ import io.pharos.app.generated.step.ProducerSteps.SendWithKey;
 import io.pharos.app.generated.step.PullSteps;
 import io.pharos.app.generated.step.PullSteps.Pull;
 import io.pharos.app.generated.step.PullSteps.StopConsumer;
+import io.pharos.app.generated.step.QuotaSteps.SetQuotas;
+import io.pharos.app.generated.step.RepairSteps.DropLetter;
 import io.pharos.app.generated.step.RepairSteps.Purge;
+import io.pharos.app.generated.step.RepairSteps.ResendByKey;
 import io.pharos.app.generated.step.RepairSteps.Skip;
 import io.pharos.app.generated.step.RetentionSteps.PassLongTime;
 import io.pharos.app.generated.step.RetentionSteps.SetRetention;
@@ -42,6 +46,8 @@ import io.pharos.app.generated.step.TopicSteps.ResizeTopic;
 import io.pharos.app.generated.step.TopicSteps.SetDedupWindow;
 import io.pharos.app.generated.step.ViewSteps.DescribeGroup;
 import io.pharos.app.generated.step.ViewSteps.QueryOffset;
+import io.pharos.app.generated.step.ViewSteps.RunDoctor;
+import java.util.List;
 import java.util.Map;
 
 /** Programs that searches have found and shrunk, and whose faults, in the product or in the model, are fixed. */
@@ -147,6 +153,43 @@ final class FoundPrograms {
                     SEND,
                     PULL,
                     new PassLongTime(35, false)),
+            Map.entry(
+                    "expired messages that waited for their key are no lag",
+                    new Program(
+                            Topology.SINGLE,
+                            Program.SMALL_FILES,
+                            List.of(
+                                    new CreateTopic(TOPIC, new Topic.Settings(4, true, 0, false, 1)),
+                                    new CreateGroup(GROUP, new Group.Application(true, true), 0),
+                                    new SetRetention(TOPIC, 2),
+                                    new SendSingly(QUEUE, 1),
+                                    new SendSingly(new QueueRef(TOPIC, "a", 0), 4),
+                                    new Pop(GROUP, QUEUE, true, 32, false),
+                                    new KeySteps.SetKeyLimit(GROUP, 1, 1),
+                                    new SendSingly(QUEUE, 2),
+                                    new PassLongTime(65, false),
+                                    new Pop(GROUP, QUEUE, true, 32, true),
+                                    new SendSingly(QUEUE, 4),
+                                    new PassLongTime(65, false),
+                                    new Pop(GROUP, QUEUE, false, 3, true),
+                                    new DescribeGroup(GROUP)))),
+            single(
+                    "the id of a message that was skipped twice also names its resent letter",
+                    SEND,
+                    new Skip(GROUP, QUEUE),
+                    new Skip(GROUP, QUEUE),
+                    new ResendByKey(GROUP, 0),
+                    new SetOffset(GROUP, QUEUE, 40),
+                    new Skip(GROUP, QUEUE),
+                    new DropLetter(GROUP, 0)),
+            twoGroups(
+                    "a quota from before the catalog reaches a stopped group when its command is repeated",
+                    new StartBroker("b"),
+                    new StopBroker("b"),
+                    new Restart("a", false),
+                    new SetQuotas(GROUP, TOPIC),
+                    new StartBroker("b"),
+                    new RunDoctor()),
             single(
                     "receipts of expired messages do not hold the offset",
                     new SetRetention(TOPIC, 1),

@@ -1,6 +1,7 @@
 package io.pharos.app.generated.model;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -13,6 +14,9 @@ public final class Retries {
     private final List<Failed> deadLetters = new ArrayList<>();
 
     private List<Integer> backoff = List.of();
+
+    /** The letters that were resent by their key, and may thus lie between pending ones. */
+    private final List<Message> resentAhead = new ArrayList<>();
 
     /** A message with the queue that it came from. */
     public record Failed(Message message, Queue origin) {
@@ -87,6 +91,11 @@ public final class Retries {
         deadLetters.removeIf(failed -> failed.message().equals(message));
     }
 
+    /** How many further letters a message's id may name. */
+    public int resentAhead(Message message) {
+        return Collections.frequency(resentAhead, message);
+    }
+
     /** The retries that a pop has claimed end with the offsets, and the others still arrive. */
     void forgotten(Topic topic) {
         waiting.replaceAll(retry -> topic.queues().contains(retry.failed().origin())
@@ -109,6 +118,7 @@ public final class Retries {
         deadLetters.stream()
                 .filter(failed -> failed.message().equals(message))
                 .forEach(failed -> waiting.add(new Retry(failed, 0, now, exists.test(failed.origin()))));
+        deadLetters.stream().map(Failed::message).filter(message::equals).forEach(resentAhead::add);
         drop(message);
     }
 }

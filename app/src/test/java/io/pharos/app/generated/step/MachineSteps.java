@@ -95,6 +95,7 @@ public final class MachineSteps {
 
         static void afterStart(World world) {
             CatalogSteps.awaitCatchUp(world);
+            world.repeatMissedCommands();
             for (Group group : world.model.groups()) {
                 World.succeed(new GroupAdmin(world.admin())
                         .create(

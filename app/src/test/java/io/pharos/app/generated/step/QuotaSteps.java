@@ -37,11 +37,12 @@ public final class QuotaSteps {
 
         @Override
         public void run(World world) {
-            QuotaAdmin admin = new QuotaAdmin(world.admin());
-            World.succeed(admin.set(
-                    Scope.ALL, new Quota(QuotaSubject.topic(topic), Map.of(Limit.BYTES_IN, BYTES_PER_SECOND))));
-            World.succeed(admin.set(
-                    Scope.ALL, new Quota(QuotaSubject.group(group), Map.of(Limit.MESSAGES_OUT, MESSAGES_PER_SECOND))));
+            world.runOnAll(() -> new QuotaAdmin(world.admin())
+                    .set(Scope.ALL, new Quota(QuotaSubject.topic(topic), Map.of(Limit.BYTES_IN, BYTES_PER_SECOND))));
+            world.runOnAll(() -> new QuotaAdmin(world.admin())
+                    .set(
+                            Scope.ALL,
+                            new Quota(QuotaSubject.group(group), Map.of(Limit.MESSAGES_OUT, MESSAGES_PER_SECOND))));
             world.model.quotas().addAll(List.of("Topic:" + topic, "Group:" + group));
         }
     }
@@ -60,7 +61,7 @@ public final class QuotaSteps {
 
         @Override
         public void run(World world) {
-            World.succeed(new QuotaAdmin(world.admin()).delete(Scope.ALL, QuotaSubject.topic(topic), Set.of()));
+            world.runOnAll(() -> new QuotaAdmin(world.admin()).delete(Scope.ALL, QuotaSubject.topic(topic), Set.of()));
             world.model.quotas().remove("Topic:" + topic);
         }
     }

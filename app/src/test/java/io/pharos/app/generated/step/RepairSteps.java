@@ -173,8 +173,12 @@ public final class RepairSteps {
             Message letter = Picks.pick(letters(world), age);
             world.note(letter);
             DeadLetterDrop drop = new DeadLetterDrop(world.admin(), group, idsOfDeadLetter(world, group, letter));
-            Rule.REPAIR.expect(
-                    "the dropped letters", drop.messages(), (long) Collections.frequency(letters(world), letter));
+            int pending = Collections.frequency(letters(world), letter);
+            int resent = world.model.group(group).retries().resentAhead(letter);
+            Rule.REPAIR.check(
+                    drop.messages() >= pending && drop.messages() <= pending + resent,
+                    () -> "the dropped letters: " + drop.messages() + ", but the model has " + pending + ", and "
+                            + resent + " resent ones");
             World.succeed(drop.apply());
             world.model.group(group).retries().drop(letter);
             new ViewSteps.ListDeadLetters(group).run(world);

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** All that the steps of a program share: the model, the servers and the running clients. */
 public final class World implements AutoCloseable {
@@ -46,6 +47,9 @@ public final class World implements AutoCloseable {
 
     /** The topics that group b creates when it returns. */
     final Set<String> awaitedTopics = new TreeSet<>();
+
+    /** The commands that have failed for a group that is down, because no catalog had begun. */
+    private final List<Supplier<List<Outcome>>> missedCommands = new ArrayList<>();
 
     /** Null unless the program has {@link MoveSteps}. */
     MoveSteps.State moves;
@@ -161,6 +165,21 @@ public final class World implements AutoCloseable {
         Rule.REQUEST.check(
                 outcomes.stream().allMatch(outcome -> outcome.ok() || isMiss(outcome)),
                 () -> "the command failed: " + outcomes);
+    }
+
+    /** Runs a command, which the operator repeats as advised if it fails for a group that is down. */
+    void runOnAll(Supplier<List<Outcome>> command) {
+        List<Outcome> outcomes = command.get();
+        succeed(outcomes);
+        if (outcomes.stream().anyMatch(World::isMiss)) {
+            missedCommands.add(command);
+        }
+    }
+
+    void repeatMissedCommands() {
+        List<Supplier<List<Outcome>>> missed = List.copyOf(missedCommands);
+        missedCommands.clear();
+        missed.forEach(this::runOnAll);
     }
 
     /** The value of an operator's query, which all running servers must have answered. */
