@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.QueryRouteRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.admin.internal.restart.RestartStatus;
@@ -16,6 +22,7 @@ import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.client.PharosClient;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
+import io.pharos.grpc.internal.GrpcPort;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
@@ -24,6 +31,7 @@ import io.pharos.suite.internal.Tags;
 import io.pharos.testcluster.BrokerNode;
 import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.CommandHook;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -170,6 +178,7 @@ class RestartTest {
             String addresses = cluster.namesrvAddr();
             Cli.expect(0, addresses, "topic create orders");
             Map<String, Boolean> fenced = new HashMap<>();
+            ManagedChannel grpcClient = connectOverGrpc(cluster.group("a").replica(1));
 
             CompletableFuture<Cli.Result> result = CompletableFuture.supplyAsync(
                     () -> Cli.run(addresses, "restart --wait 2m --exec " + hook.command()),
@@ -183,10 +192,28 @@ class RestartTest {
                         .restart();
             });
 
-            assertThat(result.join().all()).contains("Restarted 5 servers");
+            grpcClient.shutdownNow();
+
+            assertThat(result.join().all()).contains("gRPC clients are reconnecting", "Restarted 5 servers");
             assertThat(fenced).containsEntry(master.address(), true).containsEntry(slave.address(), isNeeded);
             assertThat(Cli.run(addresses, "fence list").out()).doesNotContain("restart");
         }
+    }
+
+    private static ManagedChannel connectOverGrpc(BrokerNode broker) throws IOException {
+        int port = TestPorts.reserve();
+        GrpcPort.open(broker.server().core(), port);
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), "producer");
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
+                .usePlaintext()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .build();
+        QueryRouteRequest.Builder query = QueryRouteRequest.newBuilder();
+        query.getTopicBuilder().setName("orders");
+        query.getEndpointsBuilder().addAddressesBuilder().setHost("127.0.0.1").setPort(port);
+        MessagingServiceGrpc.newBlockingStub(channel).queryRoute(query.build());
+        return channel;
     }
 
     @Test
