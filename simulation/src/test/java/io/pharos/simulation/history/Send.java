@@ -101,6 +101,17 @@ public final class Send extends Period {
     }
 
     @Override
+    public boolean equals(Object other) {
+        return this == other;
+    }
+
+    /** All identity hashes are equal in the simulation's JVM. */
+    @Override
+    public int hashCode() {
+        return id;
+    }
+
+    @Override
     public String toString() {
         String outcome = queue != null ? "stored in " + queue.brokerName() + "/" + queue.queueId() : failure;
         return String.format(

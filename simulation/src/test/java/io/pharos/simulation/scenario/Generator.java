@@ -39,7 +39,7 @@ public final class Generator {
         Script script = new Script(seed);
         String subject = System.getProperty(
                 "subject",
-                script.oneOf(List.of("order", "order", "catalog", "catalog", "delivery", "delivery", "delivery")));
+                script.oneOf(List.of("order", "catalog", "delivery", "delivery")));
         switch (subject) {
             case "order", "catalog" -> new Generator(script, subject.equals("order")).write();
             case "delivery" -> new DeliveryScenario(script).write();
