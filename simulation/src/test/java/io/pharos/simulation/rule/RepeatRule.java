@@ -96,6 +96,9 @@ public final class RepeatRule {
         if (send.copies.size() > 1 || mayHaveLostCopy(send)) {
             return Excuse.SENT_AGAIN;
         }
+        if (all.stream().anyMatch(each -> followsFreeze(reading, each))) {
+            return Excuse.CONSUMER_FAILED;
+        }
         double last = all.get(all.size() - 1).start();
         return all.stream()
                 .limit(all.size() - 1L)
@@ -103,6 +106,16 @@ public final class RepeatRule {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** A consumer that resumes works off what it had received, although another one may have taken that over. */
+    private static boolean followsFreeze(Reading reading, Delivery delivery) {
+        return reading.hadMemberEvent(
+                delivery.start() - ACK_SECONDS,
+                delivery.start(),
+                event -> event.kind == Verb.HANG
+                        && event.process == delivery.process
+                        && delivery.send.start() < event.end());
     }
 
     private boolean mayHaveLostCopy(Send send) {
