@@ -37,9 +37,8 @@ public final class Generator {
 
     public static Scenario generate(long seed) {
         Script script = new Script(seed);
-        String subject = System.getProperty(
-                "subject",
-                script.oneOf(List.of("order", "catalog", "delivery", "delivery")));
+        String subject =
+                System.getProperty("subject", script.oneOf(List.of("order", "catalog", "delivery", "delivery")));
         switch (subject) {
             case "order", "catalog" -> new Generator(script, subject.equals("order")).write();
             case "delivery" -> new DeliveryScenario(script).write();
