@@ -3,20 +3,25 @@ package io.pharos.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.client.consumer.RetryAfterException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetryPolicyTest extends StarterFixture {
     abstract static class Failing {
         final AtomicInteger calls = new AtomicInteger();
 
+        volatile RuntimeException failure = new IllegalStateException("the warehouse is closed");
+
         void fail() {
             calls.incrementAndGet();
-            throw new IllegalStateException("the warehouse is closed");
+            throw failure;
         }
     }
 
@@ -72,6 +77,23 @@ class RetryPolicyTest extends StarterFixture {
 
                     assertThat(read("%DLQ%" + group, 1)).hasSize(1);
                     assertThat(context.getBean(listener).calls).hasValue(calls);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Unordered.class, Ordered.class, Popping.class})
+    void requestedDelayReplacesTheBackoffButNotTheLimit(Class<? extends Failing> listener) {
+        application
+                .withBean(listener)
+                .withBean(
+                        DeclaredGroup.class,
+                        () -> DeclaredGroup.named(group).withMaxRetries(2).withBackoff("1h"))
+                .run(context -> {
+                    context.getBean(listener).failure = new RetryAfterException(Duration.ofMillis(5));
+                    send("job");
+
+                    assertThat(read("%DLQ%" + group, 1)).hasSize(1);
+                    assertThat(context.getBean(listener).calls).hasValue(3);
                 });
     }
 

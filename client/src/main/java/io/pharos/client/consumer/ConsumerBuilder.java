@@ -49,7 +49,7 @@ public final class ConsumerBuilder {
     private static final int MAX_BATCH_SIZE = 10_000;
 
     /** The longest invisible time that brokers accept. */
-    private static final Duration MAX_POP_DELAY = Duration.ofDays(30);
+    static final Duration MAX_POP_DELAY = Duration.ofDays(30);
 
     /** As Apache RocketMQ's {@code consumeTimeout}. Without a limit, a forgotten acknowledgment would hold its queue. */
     private static final Duration MANUAL_TIMEOUT = Duration.ofMinutes(15);

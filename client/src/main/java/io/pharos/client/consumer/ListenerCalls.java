@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +24,6 @@ import org.slf4j.LoggerFactory;
 final class ListenerCalls {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerCalls.class);
     private static final Duration WATCHDOG_PERIOD = Duration.ofMillis(100);
-    private static final int MAX_NESTED_CAUSES = 16;
 
     /** The delay of another call after the listener's executor has rejected one. */
     private static final Duration REJECTION_DELAY = Duration.ofMillis(100);
@@ -384,8 +382,7 @@ final class ListenerCalls {
     }
 
     private boolean isFatal(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_NESTED_CAUSES)
+        return Failure.chainOf(failure)
                 .anyMatch(cause -> spec.fatal().stream().anyMatch(type -> type.isInstance(cause)));
     }
 }

@@ -300,7 +300,8 @@ final class PopDelivery {
                             .join()
                     : RetryPolicy.DEFAULT;
             int limit = rules.limit(group);
-            Duration delay = rules.popDelay(group, popped.message().retries());
+            Duration delay = failure.requestedDelay()
+                    .orElseGet(() -> rules.popDelay(group, popped.message().retries()));
             if (rules.outages().include(failure)
                     && (popped.isLastAttempt() || Outages.keepsCount(popped.message(), limit))) {
                 retry(popped, failure, delay, false);

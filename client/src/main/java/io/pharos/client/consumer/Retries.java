@@ -15,6 +15,7 @@ import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -120,8 +121,9 @@ final class Retries {
             message.outageRetries++;
         }
         boolean exhausted = failure.isFinal(message, (long) limit + message.outageRetries);
+        Optional<Duration> requested = failure.requestedDelay();
         if (!delivery.isCurrent() || delivery.queue().revoked || (retriesLocally && !exhausted)) {
-            Duration delay = rules.localDelay(policy, message.retries());
+            Duration delay = requested.orElseGet(() -> rules.localDelay(policy, message.retries()));
             if (retriesLocally && delivery.isCurrent()) {
                 reports.failed(delivery, failure.cause(), delay);
             }
@@ -134,15 +136,15 @@ final class Retries {
             finish(delivery);
         } else if (!retriesLocally && isOutage && Outages.keepsCount(message, limit)) {
             Duration wait = Outages.stretch(
-                    rules.brokerDelay(policy, message.retries()),
+                    requested.orElseGet(() -> rules.brokerDelay(policy, message.retries())),
                     message,
                     context.client.clock().wallMillis());
             reports.failed(delivery, failure.cause(), wait);
             sendTimedRetry(delivery, message.retries(), wait, wait);
         } else if (exhausted && rules.recordsCause()) {
             sendDeadLetter(delivery, failure.cause());
-        } else if (!exhausted && rules.backoff() != null) {
-            Duration delay = rules.brokerDelay(policy, message.retries());
+        } else if (!exhausted && (requested.isPresent() || rules.backoff() != null)) {
+            Duration delay = requested.orElseGet(() -> rules.brokerDelay(policy, message.retries()));
             reports.failed(delivery, failure.cause(), delay);
             sendTimedRetry(delivery, message.retries() + 1, delay, delay);
         } else if (exhausted) {

@@ -1,6 +1,7 @@
 package io.pharos.app.admin.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
@@ -15,6 +16,8 @@ import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.MessageListener;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PushConsumer;
+import io.pharos.client.consumer.RetryAfterException;
+import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.group.GetActivity;
 import io.pharos.protocol.internal.keys.PopMode;
@@ -25,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands show of a message while it is retried, and of its dead letter. Each test has its own topic and group. */
 @Tag(Tags.INTEGRATION)
@@ -107,6 +112,62 @@ class FailingMessagesTest {
             cluster.advanceWallClock(Duration.ofHours(1));
             await().until(() -> failing(name).isEmpty());
         }
+    }
+
+    /** Without the first request, the second attempt would wait for an hour. */
+    @ParameterizedTest
+    @ValueSource(strings = {"later", "ordered-later", "later-popping", "ordered-later-popping"})
+    void listenerSetsTheDelayOfOneRetry(String name) {
+        ConsumerBuilder builder = prepare(name, " --backoff 1h", "limited", "broken");
+        MessageListener listener = message -> {
+            if (message.text().equals("broken")) {
+                throw new IOException("offline");
+            }
+            throw message.retries() == 0
+                    ? new RetryAfterException(Duration.ZERO)
+                    : new IOException(new RetryAfterException(Duration.ofHours(5)));
+        };
+        if (name.endsWith("popping")) {
+            builder.usePop(Duration.ofMinutes(1));
+        }
+        boolean isOrdered = name.startsWith("ordered");
+        try (PushConsumer consumer = isOrdered ? builder.listenInOrder(listener) : builder.listen(listener)) {
+            await().untilAsserted(() -> assertThat(failing(name))
+                    .map(each -> each.messageId() + " " + each.attempt() + " "
+                            + Duration.between(each.failed(), each.next()))
+                    .isEqualTo(isOrdered ? List.of("limited 2 PT5H") : List.of("limited 2 PT5H", "broken 1 PT1H")));
+        }
+    }
+
+    @Test
+    void requestedRetryIsDeliveredByTheBrokersClock() {
+        ConsumerBuilder builder = prepare("patient", " --backoff 12h", "limited");
+        List<Integer> retries = new CopyOnWriteArrayList<>();
+        try (PushConsumer consumer = builder.listen(message -> {
+            retries.add(message.retries());
+            if (message.retries() == 0) {
+                throw new RetryAfterException(Duration.ofMinutes(20));
+            }
+        })) {
+            // The offset is committed once the broker has stored the retry.
+            await().until(() -> !failing("patient").isEmpty()
+                    && QueueAges.describe(broker.client(), Scope.ALL, "patient").value().queues().stream()
+                            .allMatch(queue -> queue.lag() == 0));
+            assertThat(retries).containsExactly(0);
+
+            cluster.advanceWallClock(Duration.ofMinutes(20));
+            await().untilAsserted(() -> assertThat(retries).containsExactly(0, 1));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-PT1S", "P31D"})
+    void requestedDelayOutsideItsRangeIsRefused(Duration delay) {
+        assertThatThrownBy(() -> {
+                    throw new RetryAfterException(delay);
+                })
+                .isInstanceOf(InvalidArgumentException.class)
+                .hasMessageContaining("from 0 to 30 days");
     }
 
     @Test
