@@ -30,12 +30,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys those whose unacknowledged messages are oldest
  * @param instances the most clients that receive its broadcast in one topic of one broker; null unless it broadcasts by pop
+ * @param notes about its settings that some kinds of consumers ignore
  */
 public record GroupKeys(
         Map<String, String> attributes,
         List<Key> keys,
         @Nullable Integer instances,
-        List<String> findings) {
+        List<String> findings,
+        List<String> notes) {
     /**
      * As {@link GetBlockedKeys.Key}.
      *
@@ -53,13 +55,14 @@ public record GroupKeys(
             @Nullable String holder,
             long waiting) {}
 
-    private record OnBroker(GroupConfig config, List<TopicKeys> topics) {}
+    private record OnBroker(GroupConfig config, List<TopicKeys> topics, List<String> notes) {}
 
     public static Partial<GroupKeys> read(AdminClient client, Scope scope, GroupAdmin.Group group) {
         return Survey.of(client, scope, broker -> {
                     Map<String, GroupConfig> groups = broker.groups();
                     GroupConfig config = groups.getOrDefault(group.name(), GroupConfig.of(group.name()));
-                    return new OnBroker(config, TopicKeys.read(broker, LaneInheritance.apply(config, groups::get)));
+                    GroupConfig inherited = LaneInheritance.apply(config, groups::get);
+                    return new OnBroker(config, TopicKeys.read(broker, inherited), SettingNotes.of(inherited));
                 })
                 .map(all -> merge(all.values(), group, client.clock().wallMillis()));
     }
@@ -102,6 +105,10 @@ public record GroupKeys(
                 topics.stream()
                         .flatMap(topic -> topic.findings().stream())
                         .map(GroupFinding::text)
+                        .distinct()
+                        .toList(),
+                brokers.stream()
+                        .flatMap(broker -> broker.notes.stream())
                         .distinct()
                         .toList());
     }

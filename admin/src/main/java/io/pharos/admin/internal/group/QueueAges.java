@@ -70,7 +70,8 @@ public final class QueueAges {
             List<GetLanes.Row> lanes,
             List<String> pausedLanes,
             GroupRetries.Policy retryPolicy,
-            List<GroupRetries.Failing> failing) {}
+            List<GroupRetries.Failing> failing,
+            List<String> notes) {}
 
     public static Partial<AgedGroup> describe(AdminClient client, Scope scope, String name) {
         Partial<Group> found = new GroupAdmin(client).describe(scope, name);
@@ -98,7 +99,8 @@ public final class QueueAges {
                         lanes,
                         lanes.isEmpty() ? List.of() : paused(client, scope, lanes),
                         retries.value().policy(),
-                        retries.value().failing()));
+                        retries.value().failing(),
+                        keys.value().notes()));
     }
 
     private static List<String> paused(AdminClient client, Scope scope, List<GetLanes.Row> lanes) {

@@ -146,6 +146,7 @@ public final class GroupCommand extends CommandGroup {
                     + Objects.toString(group.lag(), "unknown"));
             group.subscriptions().forEach((topic, expression) -> out.line("Subscription: " + topic + " " + expression));
             group.attributes().forEach((key, value) -> out.line("Attribute: " + key + "=" + value));
+            group.notes().forEach(note -> out.line("Note: " + note));
             RetryText.printPolicy(out, group.retryPolicy());
             if (group.broadcastInstances() != null) {
                 out.line("Clients that receive the broadcast: " + group.broadcastInstances());
