@@ -103,9 +103,9 @@ class StorageCommandsTest {
     }
 
     @Test
-    void doctorCountsOnlyWhatARunningConsumersTagsMatch() throws Exception {
+    void doctorCountsOnlyWhatARunningConsumersFilterMatches() throws Exception {
         try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
-            BrokerClient broker = cluster.startBroker("a", "clockJumpHoldSeconds=0");
+            BrokerClient broker = cluster.startBroker("a", "clockJumpHoldSeconds=0", "enablePropertyFilter=true");
             cluster.ok("topic create orders -q 1 --retention 4h");
             List.of("common", "common", "wanted", "common")
                     .forEach(tag -> Messages.send(broker, "orders", "m", "TAGS=" + tag));
@@ -113,12 +113,26 @@ class StorageCommandsTest {
                 cluster.ok("group create " + tag);
                 broker.commit(tag, "orders", 0, 0);
                 cluster.join(broker, tag, tag, "CLUSTERING", Subscription.toTags("orders", tag, 1));
+                for (String group : List.of("sql-" + tag, "mixed-" + tag)) {
+                    cluster.ok("group create " + group);
+                    broker.commit(group, "orders", 0, 0);
+                    cluster.join(
+                            broker,
+                            group,
+                            group,
+                            "CLUSTERING",
+                            Subscription.toSql("orders", "TAGS = '" + tag + "'", 1));
+                }
+                cluster.join(
+                        broker, "mixed-" + tag, "other-" + tag, "CLUSTERING", Subscription.toTags("orders", "rare", 1));
             }
             cluster.advanceWallClock(Duration.ofMinutes(210));
 
             assertThat(cluster.run("doctor").out())
-                    .contains("[unread_at_risk] wanted", "the oldest of its 2 unread messages")
-                    .doesNotContain("[unread_at_risk] rare");
+                    .contains("[unread_at_risk] wanted", "[unread_at_risk] sql-wanted", "[unread_at_risk] mixed-wanted")
+                    .contains("the oldest of its 2 unread messages")
+                    .doesNotContain("its 4 unread messages")
+                    .doesNotContainPattern("unread_at_risk] \\S*rare");
         }
     }
 

@@ -3,16 +3,13 @@ package io.pharos.broker.handler.internal.feature;
 import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.offset.internal.GroupLag;
-import io.pharos.broker.pull.TagSelection;
 import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.group.GetGroupLag;
 import io.pharos.protocol.internal.group.GetGroupLag.Queue;
 import io.pharos.protocol.internal.group.GetLosses;
 import io.pharos.protocol.internal.storage.ReserveTime;
-import io.pharos.protocol.message.Records;
 import io.pharos.protocol.route.Names;
-import io.pharos.store.Found;
 import io.pharos.store.MessageStore;
 import io.pharos.store.internal.queue.QueueKey;
 import java.io.IOException;
@@ -25,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +31,6 @@ final class LossScan {
     private static final Logger LOG = LoggerFactory.getLogger(LossScan.class);
     private static final int MAX_ENTRIES = 1_000;
     private static final int MAX_DOWNLOADS = 32;
-    private static final int MAX_FILTERED_READS = 256;
 
     /** A backlog is reported in the last quarter of its retention, but no earlier than this. */
     private static final long MAX_NOTICE_MILLIS = Duration.ofDays(1).toMillis();
@@ -55,7 +50,7 @@ final class LossScan {
     private final RetentionPolicy retention;
     private final GroupLag lag;
     private final Predicate<String> hasConsumers;
-    private final BiFunction<String, String, TagSelection> tags;
+    private final SubscribedBacklog subscribed;
     private final long nowMillis;
     private final long lastSegment;
     private final long neededForSpace;
@@ -67,14 +62,13 @@ final class LossScan {
     private final RemoteWaits.Never waits = RemoteWaits.never(MAX_DOWNLOADS);
     private int pending;
 
-    /** {@code tags} gives what a group's running consumers want of a topic. */
     LossScan(
             MessageStore store,
             RetentionPolicy retention,
             GroupLag lag,
             Predicate<String> hasConsumers,
-            BiFunction<String, String, TagSelection> tags) {
-        this.tags = tags;
+            SubscribedBacklog subscribed) {
+        this.subscribed = subscribed;
         this.store = store;
         this.retention = retention;
         this.lag = lag;
@@ -137,44 +131,13 @@ final class LossScan {
             return;
         }
         Optional<GetLosses.Backlog> risk = riskOf(group, topic, owed, isRunning);
-        TagSelection wanted = tags.apply(group, topic);
-        if (risk.isPresent() && !wanted.isAll()) {
-            risk = riskOf(group, topic, fromFirstMatch(owed, wanted), isRunning);
+        if (risk.isPresent()) {
+            List<Queue> matching = subscribed.fromFirstMatch(group, topic, owed);
+            if (!matching.equals(owed)) {
+                risk = riskOf(group, topic, matching, isRunning);
+            }
         }
         risk.ifPresent(backlogs::add);
-    }
-
-    /** Apache RocketMQ's lite pull consumer commits only after a message that matches, so its offset stays before the others. */
-    private List<Queue> fromFirstMatch(List<Queue> queues, TagSelection wanted) throws IOException {
-        List<Queue> matching = new ArrayList<>();
-        for (Queue queue : queues) {
-            long first = firstMatch(queue, wanted);
-            long unconsumed = Math.min(queue.unconsumed(), queue.max() - first);
-            if (unconsumed > 0) {
-                matching.add(new Queue(
-                        queue.topic(), queue.queueId(), queue.state(), queue.min(), queue.max(), first, unconsumed, 0));
-            }
-        }
-        return matching;
-    }
-
-    /** No message before the result matches. */
-    private long firstMatch(Queue queue, TagSelection wanted) throws IOException {
-        long offset = queue.first();
-        for (int reads = 0; reads < MAX_FILTERED_READS && offset < queue.max(); reads++) {
-            Found found = store.read(queue.topic(), queue.queueId(), offset, 1, 1, wanted);
-            try {
-                if (found.status() == Found.Status.FOUND) {
-                    return Records.of(found.buffers().get(0)).get(0).queueOffset();
-                } else if (found.status() != Found.Status.NO_MATCHED_MESSAGE) {
-                    return offset;
-                }
-            } finally {
-                found.release();
-            }
-            offset = found.next();
-        }
-        return offset;
     }
 
     private Optional<GetLosses.Backlog> riskOf(String group, String topic, List<Queue> owed, boolean isRunning)

@@ -3,11 +3,9 @@ package io.pharos.broker.handler.internal.feature;
 import static io.pharos.broker.request.internal.RequestDescriptor.query;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.Pool;
-import io.pharos.broker.pull.TagSelection;
 import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.frame.Reply;
@@ -88,17 +86,13 @@ public final class LossesFeature implements Feature {
                         retention,
                         repairs.progress().lag(),
                         hasConsumers,
-                        (group, topic) -> popping.contains(group) ? TagSelection.ALL : tagsOf(group, topic))
+                        new SubscribedBacklog(
+                                storage.store(),
+                                repairs.filters(),
+                                clock,
+                                group -> popping.contains(group)
+                                        ? null
+                                        : repairs.clients().registry().group(group)))
                 .run(repairs.groups().all().keySet(), topics);
-    }
-
-    private TagSelection tagsOf(String name, String topic) {
-        ConsumerGroup group = repairs.clients().registry().group(name);
-        return group == null
-                ? TagSelection.ALL
-                : TagSelection.anyOf(group.members().stream()
-                        .filter(member -> member.subscriptions().containsKey(topic))
-                        .map(member -> member.subscribed(topic).tags())
-                        .toList());
     }
 }
