@@ -181,12 +181,18 @@ public final class ControllerAdmin {
 
     /** The controllers that a group's replicas are configured with, or the name servers' if none is registered. */
     public List<String> controllersOf(String broker) {
+        return controllersOf(broker, false);
+    }
+
+    /** The same. If {@code mayBeRemoved}, the name servers' controllers need not know the group. */
+    public List<String> controllersOf(String broker, boolean mayBeRemoved) {
         BrokerRef ref;
         try {
             ref = Survey.one(client, broker).ref();
         } catch (AdminException unregistered) {
             List<String> controllers = inNameServers();
-            if (controllers.isEmpty() || group(leader(controllers), broker).isEmpty()) {
+            if (controllers.isEmpty()
+                    || (!mayBeRemoved && group(leader(controllers), broker).isEmpty())) {
                 throw unregistered;
             }
             return controllers;
@@ -274,9 +280,15 @@ public final class ControllerAdmin {
         return BrokerClient.at(client, broker, address).runtime().stats().values();
     }
 
+    /** The removal of a replica, or of a whole group for null. The caller of {@link #remove} or {@link #removeGroup} ends it. */
+    public ResumableChange removalOf(Roster members, String broker, @Nullable Long replica) {
+        return ResumableChange.ofNameServers(
+                client, members.views().keySet(), "replica", broker, String.valueOf(replica));
+    }
+
     /** Makes the controller forget a replica that is down and not in the sync state set. */
     public void remove(Roster members, List<String> controllers, String broker, long replica) {
-        forget(controllers, broker, List.of(replica));
+        forget(removalOf(members, broker, replica), leader(controllers), broker, List.of(replica));
         try {
             members.change(new ChangeBrokerRoster(broker, null, replica));
         } catch (AdminException unchanged) {
@@ -285,22 +297,41 @@ public final class ControllerAdmin {
     }
 
     /** Makes the controller forget a group whose replicas are all down. */
-    public void removeGroup(List<String> controllers, String broker) {
-        forget(controllers, broker, List.of());
+    public void removeGroup(Roster members, List<String> controllers, String broker) {
+        forget(removalOf(members, broker, null), leader(controllers), broker, List.of());
     }
 
     /** No ids stand for all. */
-    private void forget(List<String> controllers, String broker, List<Long> ids) {
+    private void forget(ResumableChange removal, String leader, String broker, List<Long> ids) {
+        // If the query fails, the request reports why.
+        Optional<Boolean> isKnown = AdminClient.attempt(leader, address -> knowsAny(address, broker, ids))
+                .value();
+        if (isKnown.orElse(false)) {
+            removal.begin(client.clock().wallMillis());
+        } else if (isKnown.isPresent() && removal.isUnfinished()) {
+            return;
+        }
         ChangeExecutor.require(ChangePlan.onServers(
                 client,
-                List.of(leader(controllers)),
-                leader -> Step.of(() -> {
-                            client.call(leader, new RemoveReplicas(broker, ids));
+                List.of(leader),
+                address -> Step.of(() -> {
+                            try {
+                                client.call(address, new RemoveReplicas(broker, ids));
+                            } catch (AdminException failure) {
+                                if (failure.hasCode(RemoveReplicas.REFUSED)) {
+                                    removal.end();
+                                }
+                                throw failure;
+                            }
                             return "removed";
                         })
-                        .verifiedBy(() -> group(leader, broker).stream()
-                                .flatMap(group -> group.replicas().stream())
-                                .noneMatch(replica -> ids.isEmpty() || ids.contains(replica.id())))));
+                        .verifiedBy(() -> !knowsAny(address, broker, ids))));
+    }
+
+    private boolean knowsAny(String leader, String broker, List<Long> ids) {
+        return group(leader, broker).stream()
+                .flatMap(group -> group.replicas().stream())
+                .anyMatch(replica -> ids.isEmpty() || ids.contains(replica.id()));
     }
 
     /** The address of the leader. Throws if there is none. */

@@ -3,11 +3,13 @@ package io.pharos.admin.internal.cluster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.namesrv.DeleteKvConfig;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
  * <p>A name server that is down or refuses the note never stops the change.
  */
 public final class ResumableChange {
+    /** The mark of a deletion that has no further step, such as the removal of rights. */
+    public static final long PLAIN_DELETION = 0;
+
     private final AdminClient client;
     private final Collection<String> nameServers;
     private final List<String> clusters;
@@ -56,14 +61,33 @@ public final class ResumableChange {
                 .findFirst();
     }
 
+    /** The names of one kind whose {@link #PLAIN_DELETION} is unfinished in the clusters of a survey. */
+    public static List<String> unfinishedDeletions(Survey<?> brokers, CatalogKind kind) {
+        String prefix = NoteKeys.of(kind, "");
+        ResumableChange any = of(brokers, prefix);
+        return any.clusters.stream()
+                .flatMap(any::tablesOf)
+                .flatMap(table -> table.entrySet().stream())
+                .filter(note ->
+                        note.getKey().startsWith(prefix) && note.getValue().equals(Long.toString(PLAIN_DELETION)))
+                .map(note -> note.getKey().substring(prefix.length()))
+                // The key of a part of a subject has a suffix.
+                .filter(name -> !name.contains(":"))
+                .distinct()
+                .toList();
+    }
+
     private Stream<String> valuesIn(String cluster) {
+        return tablesOf(cluster).flatMap(table -> Stream.ofNullable(table.get(key)));
+    }
+
+    private Stream<Map<String, String>> tablesOf(String cluster) {
         KvAdmin store = new KvAdmin(client);
         return client
                 .gather(nameServers, address -> store.table(address, NoteKeys.unfinished(cluster)))
                 .value()
                 .values()
-                .stream()
-                .flatMap(table -> Stream.ofNullable(table.get(key)));
+                .stream();
     }
 
     /** The mark with which an earlier command has begun this change; empty unless that is unfinished. */
@@ -85,14 +109,24 @@ public final class ResumableChange {
 
     /** The same with a mark of up to 15 digits, by which a repeat recognizes its subject. */
     public List<Outcome> run(long mark, Supplier<List<Outcome>> change) {
-        send(namespace -> new PutKvConfig(namespace, key, Long.toString(mark)));
+        begin(mark);
         return end(change.get());
+    }
+
+    /** Notes a change whose caller calls {@link #end} itself. */
+    void begin(long mark) {
+        send(namespace -> new PutKvConfig(namespace, key, Long.toString(mark)));
+    }
+
+    /** Removes the note. */
+    public void end() {
+        send(namespace -> new DeleteKvConfig(namespace, key));
     }
 
     /** Removes the note if all outcomes are successes, and returns them. */
     public List<Outcome> end(List<Outcome> outcomes) {
         if (outcomes.stream().allMatch(Outcome::ok)) {
-            send(namespace -> new DeleteKvConfig(namespace, key));
+            end();
         }
         return outcomes;
     }

@@ -237,11 +237,16 @@ public final class GroupAdmin {
 
     /** Deletes an offline group with its offsets, its retry topic and its dead letters. */
     public List<Outcome> delete(@Nullable String cluster, String group) {
-        return delete(cluster, group, outcomes -> outcomes);
+        return delete(cluster, group, ResumableChange.PLAIN_DELETION, outcomes -> outcomes);
     }
 
     /** The same with a last step, which gets the outcomes so far. A repeated deletion runs it too. */
     public List<Outcome> delete(@Nullable String cluster, String group, UnaryOperator<List<Outcome>> cleanup) {
+        return delete(cluster, group, client.clock().wallMillis(), cleanup);
+    }
+
+    private List<Outcome> delete(
+            @Nullable String cluster, String group, long mark, UnaryOperator<List<Outcome>> cleanup) {
         ResourceNames.checkGroup(group);
         if (ResourceNames.isSystemGroup(group)) {
             throw AdminException.rejected("a system group cannot be deleted");
@@ -256,7 +261,7 @@ public final class GroupAdmin {
                 ? new CheckGroupDeletion(group)
                 : Networks.withField(new CheckGroupDeletion(group), CheckGroupDeletion.PARTIAL_FIELD, "true");
         tables.value().keySet().forEach(broker -> broker.call(check, ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
-        return deletionOf(tables, group).run(() -> cleanup.apply(delete(tables, group)));
+        return deletionOf(tables, group).run(mark, () -> cleanup.apply(delete(tables, group)));
     }
 
     private static ResumableChange deletionOf(Survey<?> brokers, String group) {

@@ -5,6 +5,7 @@ import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
 import io.pharos.admin.internal.cluster.Repair;
 import io.pharos.admin.internal.cluster.ResourceNames;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.cluster.Survey;
@@ -16,6 +17,8 @@ import io.pharos.base.internal.TokenBucket;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.catalog.kind.CatalogKind;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.internal.group.DropDeadLetters;
 import io.pharos.protocol.internal.group.MarkResentLetters;
 import io.pharos.protocol.internal.keys.PopMode;
@@ -30,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -225,23 +227,41 @@ public final class DeadLetterResend {
 
     /** Resends one dead letter, by unique key or offset id, even if it was resent before. */
     public Outcome one(String id) {
-        return require(new DeadLetters(client).queues(group), id).get();
+        return one(require(new DeadLetters(client).queues(group), id));
     }
 
-    /** The same for several, as an operator has pasted them. If one does not exist, none is resent. */
+    /**
+     * The same for several, as an operator has pasted them. If one does not exist, none is resent. If all were pending when an
+     * interrupted call began, its repeat resends only those that still are.
+     */
     public List<Outcome> each(List<String> ids) {
         Survey<List<LetterQueue>> all = new DeadLetters(client).queues(group);
-        List<Supplier<Outcome>> resends = ids.stream()
+        List<String> wanted = ids.stream()
                 .flatMap(text -> split(all, text).stream())
                 .map(TypedIds::normalize)
                 .distinct()
-                .map(id -> require(all, id))
                 .toList();
-        if (resends.isEmpty()) {
+        if (wanted.isEmpty()) {
             throw AdminException.invalid("the id must not be empty");
         }
-        return resends.stream().map(Supplier::get).toList();
+        List<Located> letters = wanted.stream().map(id -> require(all, id)).toList();
+        ResumableChange resend = ResumableChange.of(
+                all,
+                NoteKeys.of(
+                        CatalogKind.TOPIC,
+                        Names.DEAD_LETTERS + group,
+                        List.of("resend", wanted.stream().sorted().toList())));
+        if (!letters.stream().allMatch(Located::isPending) && !resend.isUnfinished()) {
+            return letters.stream().map(this::one).toList();
+        }
+        return resend.run(() -> letters.stream()
+                .map(letter -> letter.isPending()
+                        ? one(letter)
+                        : new Outcome(letter.queue().broker().name(), true, "0 resent; it is no longer pending"))
+                .toList());
     }
+
+    private record Located(LetterQueue queue, MessageRecord letter, boolean isPending) {}
 
     /** An application may choose an id that has a separator in it, so a text is a list only if no letter has it as its id. */
     private List<String> split(Survey<List<LetterQueue>> all, String text) {
@@ -249,8 +269,7 @@ public final class DeadLetterResend {
         return !parts.equals(List.of(text)) && find(all, text).isPresent() ? List.of(text) : parts;
     }
 
-    /** Returns the action that resends a letter. */
-    private Optional<Supplier<Outcome>> find(Survey<List<LetterQueue>> all, String id) {
+    private Optional<Located> find(Survey<List<LetterQueue>> all, String id) {
         // A message that has failed again has several letters, of which the pending one is meant.
         for (boolean onlyPending : List.of(true, false)) {
             for (LetterQueue queue :
@@ -261,21 +280,23 @@ public final class DeadLetterResend {
                         .filter(letter -> TypedIds.of(letter).contains(TypedIds.normalize(id)))
                         .findFirst();
                 if (found.isPresent()) {
-                    return Optional.of(() -> one(queue, found.get()));
+                    return Optional.of(new Located(queue, found.get(), onlyPending));
                 }
             }
         }
         return Optional.empty();
     }
 
-    private Supplier<Outcome> require(Survey<List<LetterQueue>> all, String id) {
+    private Located require(Survey<List<LetterQueue>> all, String id) {
         return find(all, id).orElseThrow(() -> {
             all.requireComplete();
             return AdminException.notFound("dead letter", id, List.of(), "see 'pharos dlq list " + group + "'");
         });
     }
 
-    private Outcome one(LetterQueue queue, MessageRecord letter) {
+    private Outcome one(Located found) {
+        LetterQueue queue = found.queue();
+        MessageRecord letter = found.letter();
         BrokerClient target = targetFor(queue.broker());
         StringBuilder detail = new StringBuilder("1 resent");
         ChangeExecutor.require(ChangePlan.onServers(

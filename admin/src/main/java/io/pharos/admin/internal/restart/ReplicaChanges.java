@@ -3,6 +3,7 @@ package io.pharos.admin.internal.restart;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.Replica;
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import java.util.Optional;
@@ -31,7 +32,21 @@ public record ReplicaChanges(AdminClient client, Waiter waiter, String group) {
      */
     public void retire(long id, @Nullable ServerAction action) throws InterruptedException {
         ClusterView cluster = ClusterView.read(client);
-        Replica replica = byId(cluster, id);
+        Optional<Replica> replica = byId(cluster, id);
+        if (replica.isPresent()) {
+            Stopping stopping = stop(cluster, replica.get(), action);
+            remove(id);
+            stopping.release();
+        } else {
+            remove(id);
+        }
+        waiter.report("removed replica " + id + " of " + group);
+        new Masters(client, waiter).spread();
+        removalOf(cluster, id).end();
+    }
+
+    private Stopping stop(ClusterView cluster, Replica replica, @Nullable ServerAction action)
+            throws InterruptedException {
         Server server = server(replica);
         Stopping stopping = new Stopping(client, cluster.nameServers(), waiter, server);
         if (replica.up()) {
@@ -45,21 +60,27 @@ public record ReplicaChanges(AdminClient client, Waiter waiter, String group) {
                             ? Optional.empty()
                             : Refusal.forNow("stop " + server.address() + " now"));
         }
+        return stopping;
+    }
+
+    private void remove(long id) throws InterruptedException {
         ControllerAdmin admin = new ControllerAdmin(client);
         waiter.until(() -> {
             admin.remove(ClusterView.read(client).roster(), admin.controllersOf(group), group, id);
             return Optional.empty();
         });
-        stopping.release();
-        waiter.report("removed replica " + id + " of " + group);
-        new Masters(client, waiter).spread();
+    }
+
+    private ResumableChange removalOf(ClusterView cluster, long id) {
+        return new ControllerAdmin(client).removalOf(cluster.roster(), group, id);
     }
 
     /** Adds the new replica first, so that the group never has fewer copies. */
     public void replace(long id, String address, @Nullable ServerAction action) throws InterruptedException {
         Addresses.check(address);
-        Replica old = byId(ClusterView.read(client), id);
-        if (old.up() && Addresses.same(old.address(), address)) {
+        if (byId(ClusterView.read(client), id)
+                .filter(old -> old.up() && Addresses.same(old.address(), address))
+                .isPresent()) {
             throw AdminException.invalid(
                     "replica " + id + " runs at " + address + " itself; give the new broker's address");
         }
@@ -71,14 +92,21 @@ public record ReplicaChanges(AdminClient client, Waiter waiter, String group) {
         return new Server(Server.Role.SLAVE, group, replica.address());
     }
 
-    private Replica byId(ClusterView cluster, long id) {
-        return cluster.group(group).filter(known -> !known.controllers().isEmpty()).stream()
+    /** Empty if an unfinished command has removed the replica. Throws for any other that is unknown. */
+    private Optional<Replica> byId(ClusterView cluster, long id) {
+        Optional<Replica> found = cluster
+                .group(group)
+                .filter(known -> !known.controllers().isEmpty())
+                .stream()
                 .flatMap(known -> known.replicas().stream())
                 .filter(replica -> replica.id() == id)
-                .findFirst()
-                .orElseThrow(() -> new AdminException(
-                        AdminException.Kind.NOT_FOUND,
-                        group + " has no replica " + id + " in controller mode; see 'pharos cluster'"));
+                .findFirst();
+        if (found.isEmpty() && !removalOf(cluster, id).isUnfinished()) {
+            throw new AdminException(
+                    AdminException.Kind.NOT_FOUND,
+                    group + " has no replica " + id + " in controller mode; see 'pharos cluster'");
+        }
+        return found;
     }
 
     private Optional<Replica> find(ClusterView cluster, String address) {

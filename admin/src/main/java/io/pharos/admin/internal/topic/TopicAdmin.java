@@ -449,16 +449,24 @@ public final class TopicAdmin {
 
     /** Deletes a topic from all brokers of its cluster, and then its route. */
     public List<Outcome> delete(@Nullable String cluster, String topic) {
-        return delete(cluster, topic, (owner, outcomes) -> outcomes);
+        return delete(cluster, topic, ResumableChange.PLAIN_DELETION, (owner, outcomes) -> outcomes);
     }
 
     /** The same with a last step, which gets the topic's cluster and the outcomes so far. A repeated deletion runs it too. */
     public List<Outcome> delete(
             @Nullable String cluster, String topic, BiFunction<String, List<Outcome>, List<Outcome>> cleanup) {
+        return delete(cluster, topic, client.clock().wallMillis(), cleanup);
+    }
+
+    private List<Outcome> delete(
+            @Nullable String cluster,
+            String topic,
+            long mark,
+            BiFunction<String, List<Outcome>, List<Outcome>> cleanup) {
         Survey<?> found = locateForDeletion(cluster, topic);
         found.requireOneCluster();
         String owner = found.value().keySet().iterator().next().ref().cluster();
-        return deletionOf(found, topic).run(() -> cleanup.apply(owner, delete(found, topic)));
+        return deletionOf(found, topic).run(mark, () -> cleanup.apply(owner, delete(found, topic)));
     }
 
     private static List<Outcome> delete(Survey<?> found, String topic) {

@@ -53,7 +53,7 @@ final class SecretOptions {
         if (shown && out.isJson()) {
             boolean ok = outcomes.stream().allMatch(Outcome::ok);
             out.json(new TreeMap<>(Map.of("ok", ok, "results", outcomes, "secret", secret)));
-            return ok ? ClientCommand.DONE : ClientCommand.FAILED;
+            return advised(ok ? ClientCommand.DONE : ClientCommand.FAILED, out);
         }
         int code = out.outcomes(outcomes);
         if (shown) {
@@ -62,9 +62,15 @@ final class SecretOptions {
                             : "Secret key that was sent: ")
                     + secret);
         }
+        return advised(code, out);
+    }
+
+    private int advised(int code, Output out) {
         if (code != ClientCommand.DONE && source == null) {
-            out.notice("to repeat it with the same secret, use --secret-file "
-                    + (target == null ? "FILE" : target + " instead of --save"));
+            out.notice("to repeat it with the same secret, "
+                    + (target == null
+                            ? "write the secret that was sent to a file, and add --secret-file FILE; otherwise the repeat sends another secret"
+                            : "use --secret-file " + target + " instead of --save"));
         }
         return code;
     }

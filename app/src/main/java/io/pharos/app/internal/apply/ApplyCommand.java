@@ -1,5 +1,6 @@
 package io.pharos.app.internal.apply;
 
+import io.pharos.admin.internal.cluster.ResumableChange;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
 import io.pharos.admin.internal.rpc.AdminException;
@@ -69,7 +70,8 @@ public final class ApplyCommand extends DestructiveCommand {
 
         Planner planner = new Planner(admin(), brokers);
         List<Change> changes = new ArrayList<>(planner.plan(wanted, new UserPlanner(overlap, caller)));
-        List<Change> deletions = planner.deletions(wanted, caller);
+        List<Change> deletions = planner.deletions(
+                wanted, caller, kind -> prune ? ResumableChange.unfinishedDeletions(survey, kind) : List.of());
         if (prune) {
             changes.addAll(deletions);
         } else if (!deletions.isEmpty()) {

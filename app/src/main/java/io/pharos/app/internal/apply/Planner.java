@@ -64,17 +64,22 @@ final class Planner {
         return List.copyOf(changes);
     }
 
-    /** The deletions of what the file's sections do not list. {@code caller} is the user that runs the command. */
-    List<Change> deletions(ClusterFile file, @Nullable String caller) {
+    /**
+     * The deletions of what the file's sections do not list.
+     *
+     * @param caller the user that runs the command
+     * @param unfinished the topics or groups that an interrupted deletion may have left only in the routes
+     */
+    List<Change> deletions(ClusterFile file, @Nullable String caller, Function<CatalogKind, List<String>> unfinished) {
         String cluster = brokers.get(0).broker().ref().cluster();
         List<Change> deletions = new ArrayList<>();
-        unlisted(file.topics(), brokers, BrokerState::topics)
+        unlisted(file.topics(), brokers, BrokerState::topics, unfinished.apply(CatalogKind.TOPIC))
                 .forEach(topic -> deletions.add(deletion(
                         new Target(CatalogKind.TOPIC, topic),
                         "all",
                         "with its messages",
                         () -> require(new TopicAdmin(client).delete(cluster, topic)))));
-        unlisted(file.groups(), brokers, BrokerState::groups)
+        unlisted(file.groups(), brokers, BrokerState::groups, unfinished.apply(CatalogKind.GROUP))
                 // Lanes go before their base groups.
                 .sorted(Comparator.comparing(group -> !isLane(group)))
                 .forEach(group -> deletions.add(deletion(
@@ -83,13 +88,13 @@ final class Planner {
                         "with its offsets and dead letters",
                         () -> require(new GroupAdmin(client).delete(cluster, group)))));
         for (BrokerState broker : brokers) {
-            unlisted(file.quotas(), List.of(broker), BrokerState::quotasOrNone)
+            unlisted(file.quotas(), List.of(broker), BrokerState::quotasOrNone, List.of())
                     .forEach(subject -> deletions.add(deletion(
                             Target.of(subject),
                             broker.name(),
                             "",
                             () -> broker.broker().call(new DeleteQuota(subject, Set.of())))));
-            unlisted(file.users(), List.of(broker), BrokerState::users)
+            unlisted(file.users(), List.of(broker), BrokerState::users, List.of())
                     .filter(user -> !user.equals(caller))
                     .forEach(user -> deletions.add(deletion(
                             new Target(CatalogKind.USER, user),
@@ -101,11 +106,15 @@ final class Planner {
     }
 
     private static <K extends Comparable<K>> Stream<K> unlisted(
-            @Nullable Map<K, ?> section, List<BrokerState> states, Function<BrokerState, Map<K, ?>> table) {
+            @Nullable Map<K, ?> section,
+            List<BrokerState> states,
+            Function<BrokerState, Map<K, ?>> table,
+            List<K> unfinished) {
         return section == null
                 ? Stream.empty()
-                : states.stream()
-                        .flatMap(state -> table.apply(state).keySet().stream())
+                : Stream.concat(
+                                states.stream().flatMap(state -> table.apply(state).keySet().stream()),
+                                unfinished.stream())
                         .distinct()
                         .filter(name -> !section.containsKey(name))
                         .sorted();

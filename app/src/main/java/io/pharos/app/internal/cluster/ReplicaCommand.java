@@ -46,11 +46,14 @@ public final class ReplicaCommand extends CommandGroup {
                 throw usage("give either the replica's ID or --all");
             }
             ControllerAdmin admin = new ControllerAdmin(admin());
-            List<String> addresses = controllerAddresses(admin);
+            List<String> addresses = all && controllers == null
+                    ? admin.controllersOf(
+                            broker, admin.removalOf(members(), broker, null).isUnfinished())
+                    : controllerAddresses(admin);
             if (replica == null) {
                 ClusterCatalog.risksOfRemoving(members(), broker).forEach(output()::notice);
                 confirm("forget " + broker + ", and which of its replicas have all its messages");
-                admin.removeGroup(addresses, broker);
+                admin.removeGroup(members(), addresses, broker);
                 Roster roster = members();
                 if (roster.isMember(broker)) {
                     new KeyMoves(admin()).retire(broker);
@@ -59,6 +62,7 @@ public final class ReplicaCommand extends CommandGroup {
             } else {
                 admin.remove(members(), addresses, broker, replica);
             }
+            admin.removalOf(members(), broker, replica).end();
             if (output().isJson()) {
                 output().json(Map.of("removed", new Removed(broker, replica)));
             } else {

@@ -1,14 +1,18 @@
 package io.pharos.app.internal.drain;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.pharos.admin.internal.catchup.Conflicts;
+import io.pharos.admin.internal.cluster.ResumableChange;
+import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.app.internal.cli.DestructiveCommand;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus.Conflict;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,7 +58,8 @@ public final class ResolveCommand extends DestructiveCommand {
         if (apply && keep) {
             throw usage("give either --apply or --keep");
         }
-        Conflicts conflicts = new Conflicts(members().broker(broker));
+        Roster members = members();
+        Conflicts conflicts = new Conflicts(members.broker(broker));
         List<Conflict> selected = conflicts.list().stream()
                 .filter(conflict ->
                         (topic == null && group == null) || conflict.name().equals(conflict.isGroup() ? group : topic))
@@ -64,7 +69,20 @@ public final class ResolveCommand extends DestructiveCommand {
                             "conflicts",
                             new Partial<>(selected.stream().map(View::of).toList(), List.of()),
                             this::print);
-        } else if (selected.isEmpty()) {
+        }
+        ResumableChange decision = ResumableChange.ofNameServers(
+                admin(),
+                members.views().keySet(),
+                "resolve",
+                broker,
+                requireNonNullElse(topic, ""),
+                requireNonNullElse(group, ""));
+        // The opposite choice is no repeat.
+        long choice = keep ? 1 : 0;
+        if (selected.isEmpty()) {
+            if (decision.unfinishedMark().equals(Optional.of(choice))) {
+                return output().outcomes(decision.end(List.of(new Outcome(broker, true, "decided already"))));
+            }
             throw new AdminException(
                     AdminException.Kind.NOT_FOUND,
                     "no such change waits on " + broker + "; see 'pharos broker resolve " + broker + "'");
@@ -73,9 +91,11 @@ public final class ResolveCommand extends DestructiveCommand {
                 .map(conflict -> (keep ? "decline " : "apply ") + conflict.change() + " on " + broker + ", which "
                         + (keep ? conflict.ifKept() : conflict.ifApplied()))
                 .collect(Collectors.joining("; and ")));
-        List<Outcome> outcomes = new ArrayList<>();
-        selected.forEach(conflict -> outcomes.addAll(conflicts.resolve(conflict, keep)));
-        return output().outcomes(outcomes);
+        return output().outcomes(decision.run(
+                choice,
+                () -> selected.stream()
+                        .flatMap(conflict -> conflicts.resolve(conflict, keep).stream())
+                        .toList()));
     }
 
     private void print(List<View> conflicts) {
