@@ -14,10 +14,18 @@ import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.PopPeers;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.GetTopicStatsInfo;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.pause.GroupPause;
+import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.internal.retry.RetryPolicy;
+import io.pharos.protocol.message.MessageId;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.message.SysFlag;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
@@ -75,6 +83,7 @@ class ThereAndBackTest {
 
     private DeferredClient remoting;
     private DeferredClient grpc;
+    private RetryPolicy policy;
 
     /** Returns the code blocks of the manual's recipe, after it has run the first. */
     private List<String> startRecipe() {
@@ -126,6 +135,8 @@ class ThereAndBackTest {
         usePharos();
         changeUsers();
         useBatches();
+        useLiteTopic("alice");
+        sendTyped("before");
         assertAdmitted("second");
 
         goBack(brokers.get(0));
@@ -133,14 +144,22 @@ class ThereAndBackTest {
         goBack(brokers.get(1));
         assertAdmitted("second");
         changeOnApache();
+        sendTyped("away");
 
         moveIn();
+        useLiteTopic("bob");
+        sendTyped("after");
         assertAdmitted("third");
         for (Broker broker : brokers) {
             assertThat(at(broker).config().values()).containsEntry("maxMessageSize", "3000000");
             assertThat(GroupPause.isPaused(at(broker).groups().get("audit"))).isFalse();
+            // Apache RocketMQ drops the member by which the limit also binds its remoting clients.
+            assertThat(policyOn(broker)).isEqualTo(new RetryPolicy(policy.maxRetries(), false, policy.backoff()));
         }
+        run("pharos group update timers --max-retries 5");
+        assertThat(brokers).map(this::policyOn).containsOnly(policy);
         assertThat(pop(brokers.get(0), "audit", "notes")).contains("new note").doesNotContain("old note");
+        awaitTyped("before", "away", "after");
         assertNothingIsLost();
     }
 
@@ -167,8 +186,11 @@ class ThereAndBackTest {
                         "chats --attribute message.type=LITE",
                         "batches --attribute queue.type=BatchCQ")
                 .forEach(topic -> run("pharos topic create " + topic + " --queues 2"));
-        Stream.of("jobs", "tasks", "audit", "orders", "timers", "events --ordered")
+        Stream.of("jobs", "tasks", "audit", "orders", "events --ordered")
                 .forEach(group -> run("pharos group create " + group));
+        run("pharos group create timers --max-retries 5 --backoff " + RETRY_SECONDS + "s..10m");
+        policy = policyOn(brokers.get(0));
+        assertThat(policy.limitOr(-1)).isEqualTo(5);
         for (Broker broker : brokers) {
             Stream.of("tasks", "events")
                     .forEach(name -> List.of(0, 1).forEach(queue -> at(broker).commit(name, name, queue, 0)));
@@ -260,6 +282,43 @@ class ThereAndBackTest {
         IntStream.range(0, 20).forEach(number -> extras.add("batches " + number));
     }
 
+    private RetryPolicy policyOn(Broker broker) {
+        return RetryPolicy.of(at(broker).groups().get("timers"));
+    }
+
+    /** A move waits for the backlog of a lite group, so the group skips it. */
+    private void useLiteTopic(String name) {
+        run("pharos group create gateways --attribute lite.bind.topic=chats");
+        Fixtures.send(at(brokers.get(0)), "chats", "to " + name, Map.of(LiteTopics.PROPERTY, name));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(run("pharos lite list chats")).contains(name));
+        assertThat(run("pharos lite reset chats " + name + " -g gateways --to latest --yes"))
+                .contains("continues at offset 1");
+    }
+
+    /** Nobody reads these messages until the end. */
+    private void sendTyped(String stage) {
+        BrokerClient broker = at(brokers.get(0));
+        Fixtures.send(broker, "plain", "plain " + stage, Map.of());
+        Fixtures.send(broker, "urgent", "urgent " + stage, Map.of(Priorities.PROPERTY, "1"));
+        String id = "payments " + stage;
+        SendMessage.Answer half =
+                Fixtures.send(broker, "payments", id, Map.of(MessageProperties.HALF, "true", "PGROUP", "producers"));
+        long offset = MessageId.parse(half.msgId()).physicalOffset();
+        broker.call(new EndTransaction("payments", "producers", half.queueOffset(), offset, SysFlag.COMMIT, false, id));
+    }
+
+    private void awaitTyped(String... stages) {
+        for (String topic : List.of("plain", "urgent", "payments")) {
+            StringBuilder received = new StringBuilder();
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(received.append(pop(brokers.get(0), "audit", topic)))
+                            .contains(Stream.of(stages)
+                                    .map(stage -> topic + " " + stage)
+                                    .toList()));
+        }
+    }
+
     private void goBack(Broker broker) throws IOException {
         List<String> guide = guide("Go back", broker);
         awaitNewRetries();
@@ -276,6 +335,7 @@ class ThereAndBackTest {
         run(guide.get(3));
         assertThat(run(guide.get(4))).contains("events", "move without order");
         assertThat(at(broker).config().values()).containsEntry("maxMessageSize", "2000000");
+        assertThat(at(broker).groups().get("timers").retryMaxTimes()).isEqualTo(5);
     }
 
     /** The retries and a dead letter of a gRPC consumer go from Pharos to Apache RocketMQ. */
