@@ -32,6 +32,9 @@ public final class DelayRule {
     /** The broker checks a transaction after 6 s, and then every 30 s. */
     private static final double CHECK_SECONDS = 40;
 
+    /** Apache's orderly consumer stops pulling a queue that it cannot release while its listener hangs, for this long. */
+    private static final double PULL_EXPIRY_SECONDS = 120;
+
     /** A message that waits is judged again so often, because the reason for its wait may have ended. */
     private static final double STEP_SECONDS = 10;
 
@@ -176,9 +179,12 @@ public final class DelayRule {
     }
 
     private static boolean wasBlocked(Reading reading, Send send, double from, double to) {
+        double since = from - (reading.way == Subscription.Way.APACHE_PULL ? PULL_EXPIRY_SECONDS : 0);
         return reading.deliveries.values().stream()
                 .flatMap(List::stream)
-                .filter(other -> other.overlaps(from, to) && (other.hasFailed() || other.end() > other.start() + 5))
+                .filter(other -> other.end() > other.start() + 5
+                        ? other.overlaps(since, to)
+                        : other.hasFailed() && other.overlaps(from, to))
                 .anyMatch(other -> reading.way == Subscription.Way.HTTP
                         || (reading.way == Subscription.Way.POP
                                 ? send.key != null && send.key.equals(other.send.key)

@@ -1,5 +1,6 @@
 package io.pharos.simulation.rule;
 
+import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
@@ -51,7 +52,7 @@ public final class LossRule {
         List<Send> missing = history.sends.stream()
                 .filter(send -> send.topic.equals(reading.topic) && send.isAcknowledged())
                 .filter(send -> !reading.processed.containsKey(send) && !reading.deadLetters.contains(send))
-                .filter(send -> excuses.isMissing(excuseFor(send)))
+                .filter(send -> excuses.isMissing(excuseFor(reading, send)))
                 .toList();
         return missing.stream()
                 .limit(1)
@@ -68,56 +69,70 @@ public final class LossRule {
         return send.isAcknowledged() && excuseFor(send) == null;
     }
 
-    private Excuse excuseFor(Send send) {
-        if (mayBeDeleted(send)) {
-            return Excuse.TOPIC_DELETED;
-        }
-        return conditions
-                .groups()
-                .filter(send::mayBeIn)
-                .map(group -> excuseFor(send, group))
+    boolean isOwed(Reading reading, Send send) {
+        return send.isAcknowledged() && excuseFor(reading, send) == null;
+    }
+
+    /** The retry or the dead letter that follows a failure is a write too. */
+    private Excuse excuseFor(Reading reading, Send send) {
+        return Stream.concat(
+                        Stream.ofNullable(excuseFor(send)),
+                        reading.deliveriesOf(send).stream()
+                                .filter(Delivery::hasFailed)
+                                .map(failure -> excuseFor(send, failure.end(), failure.end() + 1)))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
     }
 
-    /** Why a broker group may have lost what it stored during a send; null if it must have it. */
-    Excuse excuseFor(Send send, String group) {
-        List<Outage> losses = conditions.outagesOf(group, send.start(), Double.POSITIVE_INFINITY).stream()
-                .filter(outage -> mayLose(outage, send))
+    private Excuse excuseFor(Send send) {
+        return mayBeDeleted(send) ? Excuse.TOPIC_DELETED : excuseFor(send, send.start(), send.end());
+    }
+
+    private Excuse excuseFor(Send send, double from, double to) {
+        return conditions
+                .groups()
+                .filter(send::mayBeIn)
+                .map(group -> excuseFor(group, from, to))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Why a broker group may have lost what it stored in a period; null if it must have it. */
+    Excuse excuseFor(String group, double from, double to) {
+        boolean isElected = conditions.isElected(group);
+        List<Outage> losses = conditions.outagesOf(group, from, Double.POSITIVE_INFINITY).stream()
+                .filter(outage -> (isElected || Conditions.isOfFixedMaster(outage)) && mayLose(outage, from, to))
                 .toList();
-        if (conditions.isElected(group)
-                ? losses.stream().map(outage -> outage.server).distinct().count() < 2
-                : losses.stream().noneMatch(Conditions::isOfFixedMaster)) {
+        if (losses.stream().map(outage -> outage.server).distinct().count() < (isElected ? 2 : 1)) {
             return null;
         }
         if (losses.stream().allMatch(outage -> outage.kind == Verb.UNPLUG)) {
             return Excuse.NOT_FLUSHED;
         }
-        return conditions.isElected(group) ? Excuse.TWO_REPLICAS_LOST : Excuse.DISK_LOST;
+        return isElected ? Excuse.TWO_REPLICAS_LOST : Excuse.DISK_LOST;
     }
 
-    private boolean mayLose(Outage outage, Send send) {
-        return outage.start() >= send.start()
+    private boolean mayLose(Outage outage, double from, double to) {
+        return outage.start() >= from
                 && switch (outage.kind) {
                     case WIPE -> true;
-                    case RESTORE ->
-                        history.rewinds.stream()
-                                .anyMatch(rewind -> rewind.server().equals(outage.server)
-                                        && send.overlaps(rewind.snapshotTime(), rewind.time()));
-                    case UNPLUG ->
-                        !conditions.flushesBeforeResponding(outage.group)
-                                && outage.start() < lastFlushDue(outage, send);
+                    case RESTORE -> history.rewinds.stream()
+                            .anyMatch(rewind -> rewind.server().equals(outage.server)
+                                    && rewind.snapshotTime() <= to
+                                    && rewind.time() >= from);
+                    case UNPLUG -> !conditions.flushesBeforeResponding(outage.group)
+                            && outage.start() < lastFlushDue(outage, from, to);
                     default -> false;
                 };
     }
 
     /** A broker that stops flushes nothing, and the system then writes its pages back within 35 s. */
-    private double lastFlushDue(Outage unplugged, Send send) {
-        double due = send.end() + FLUSH_SECONDS;
-        return history.hadOutage(
-                        send.start(), due, outage -> outage != unplugged && outage.server.equals(unplugged.server))
-                ? send.end() + 35
+    private double lastFlushDue(Outage unplugged, double from, double to) {
+        double due = to + FLUSH_SECONDS;
+        return history.hadOutage(from, due, outage -> outage != unplugged && outage.server.equals(unplugged.server))
+                ? to + 35
                 : due;
     }
 

@@ -53,7 +53,7 @@ public final class OrderRule {
         Map<String, List<Overtaking>> byProgram = new LinkedHashMap<>();
         Map<String, Send> latest = new HashMap<>();
         for (Send send : history.sends) {
-            if (send.key != null && loss.isOwed(send)) {
+            if (send.key != null && loss.isOwed(reading, send)) {
                 Send earlier = latest.put(send.key, send);
                 if (earlier != null && reading.processedAt(send) < reading.processedAt(earlier)) {
                     byProgram

@@ -122,7 +122,7 @@ public final class RepeatRule {
         LossRule loss = new LossRule(history, conditions);
         return conditions
                 .groups()
-                .anyMatch(group -> loss.excuseFor(send, group) != null
+                .anyMatch(group -> loss.excuseFor(group, send.start(), send.end()) != null
                         && !conditions
                                 .outagesOf(group, send.start(), send.end())
                                 .isEmpty());

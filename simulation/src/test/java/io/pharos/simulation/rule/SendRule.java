@@ -96,7 +96,7 @@ public final class SendRule {
     private boolean hasVanished(Send oneWay) {
         LossRule loss = new LossRule(history, conditions);
         return oneWay.program().equals("apache-oneway")
-                && conditions.groups().allMatch(group -> loss.excuseFor(oneWay, group) == null)
+                && conditions.groups().allMatch(group -> loss.excuseFor(group, oneWay.start(), oneWay.end()) == null)
                 && history.rewinds.stream()
                         .noneMatch(rewind -> oneWay.overlaps(rewind.snapshotTime() - 1, rewind.time()))
                 && history.readings.stream().noneMatch(reading -> reading.processed.containsKey(oneWay));

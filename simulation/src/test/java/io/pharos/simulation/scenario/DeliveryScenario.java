@@ -143,15 +143,20 @@ final class DeliveryScenario {
         int kind = script.between(0, 99);
         if (kind < 15) {
             script.add("cut %s-master %d %s", group, seconds, group);
+        } else if (kind < 30) {
+            // The replica that returns first is the one that lacks messages.
+            script.add("kill %s-slave 12", group);
+            script.pause(6, 10);
+            script.add("kill %s %d", group, seconds);
         } else {
-            if (kind < 55) {
+            if (kind < 65) {
                 String verb = script.oneOf(List.of("kill", "freeze", "isolate", "slow", "unplug"));
                 script.add("%s %s-slave %d", verb, group, script.between(4, 20));
                 script.pause(1, 15);
             }
             String verb = script.oneOf(List.of("kill", "kill", "unplug", "freeze", "isolate", "break", "fill", "wipe"));
             // With a slave that is behind, a lost disk would leave the only copy to a forced election.
-            fail(verb.equals("wipe") && kind < 55 ? "kill" : verb, group + "-master", seconds);
+            fail(verb.equals("wipe") && kind < 65 ? "kill" : verb, group + "-master", seconds);
         }
         if (script.chance(25)) {
             script.pause(3, 20);
@@ -173,11 +178,7 @@ final class DeliveryScenario {
 
     /** Only a backlog shows whether consumers go on while sends cannot. */
     private void backlogInOutage(String group) {
-        String consumer = Names.programOf(script.oneOf(consumers));
-        List<String> instances = consumers.stream()
-                .filter(name -> Names.programOf(name).equals(consumer))
-                .toList();
-        instances.forEach(name -> script.add("stop %s", name));
+        consumers.forEach(name -> script.add("stop %s", name));
         script.pause(20, 40);
         if (script.slaved.contains(group) && script.chance(50)) {
             script.add("kill %s-1 110", group);
@@ -185,7 +186,7 @@ final class DeliveryScenario {
             script.add("fill %s 110 all", group);
         }
         script.pause(5, 20);
-        instances.forEach(name -> script.add("start %s", name));
+        consumers.forEach(name -> script.add("start %s", name));
         script.pause(120, 140);
     }
 
