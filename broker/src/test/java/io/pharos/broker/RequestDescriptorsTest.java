@@ -86,7 +86,7 @@ class RequestDescriptorsTest {
     void sendsLocksAndPopAreRelayed() {
         assertThat(codes(request -> request.servedBy() == RequestDescriptor.ServedBy.MASTER_VIA_RELAY))
                 .containsExactly(
-                        10, 36, 37, 41, 42, 310, 320, 324, 325, 370, 31_190, 200_050, 200_051, 200_052, 200_053,
+                        10, 36, 37, 41, 42, 310, 320, 324, 325, 370, 31_190, 31_286, 200_050, 200_051, 200_052, 200_053,
                         200_054, 200_055, 200_070, 200_071, 200_151);
     }
 

@@ -229,6 +229,22 @@ class DiskFaultsTest {
     }
 
     @Test
+    void doctorAwaitsNoRepairOfWhatAFixedMasterHasSetAsideAfterACrash() throws Exception {
+        List<String> sent = groupWithMessages(1, 5, LARGE, "enableControllerMode=false");
+        rig.stop(1);
+        flip(rig.segment(1, 1), 1_000);
+        Files.delete(rig.directory(1).resolve("checkpoint"));
+        Files.createFile(rig.directory(1).resolve("abort"));
+        rig.start(1);
+        assertThat(rig.directory(1).resolve("damaged")).isNotEmptyDirectory();
+        rig.start(2, "brokerRole=SLAVE", "brokerId=1");
+
+        sent.remove("m3");
+        rig.awaitMessagesEverywhere(sent);
+        assertThat(rig.run("doctor")).doesNotContain("has a corrupt record");
+    }
+
+    @Test
     void replicaThatLostItsSnapshotsCopiesTheState() throws Exception {
         groupWithMessages(3, 1, 10);
         rig.send(1, "timer", 4, 10, "TIMER_DELAY_SEC=3600");

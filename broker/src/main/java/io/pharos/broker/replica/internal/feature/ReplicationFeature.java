@@ -288,7 +288,8 @@ public final class ReplicationFeature implements Feature {
             all.put(RuntimeKeys.REPLICATION_PROBLEM, problem);
         }
         ReplicaLog log = storage.store().log();
-        long corrupt = log.firstCorrupt() >= 0 ? log.firstCorrupt() : log.corruptRecord();
+        // A range that a master's recovery has set aside is gone for its whole group, and no replica will repair it.
+        long corrupt = log.firstCorrupt() >= 0 && !status.master() ? log.firstCorrupt() : log.corruptRecord();
         if (corrupt >= 0) {
             all.put(RuntimeKeys.LOG_CORRUPT_AT, Long.toString(corrupt));
         }
