@@ -27,6 +27,8 @@ public record SlotReports(
                                         readers.queues().table().topics().stream(),
                                         readers.topics().all().keySet().stream().filter(readers::deduplicates))
                                 .flatMap(topics -> topics)
+                                // A move that was under way can be recorded after its topic's deletion.
+                                .filter(topic -> readers.topics().find(topic) != null)
                                 .distinct()
                         : Stream.of(named))
                 .map(topic -> statusOf(topic, demand.topics().contains(topic), demand.groupsOf(topic, named != null)))
