@@ -1,7 +1,7 @@
 package io.pharos.simulation.rule;
 
-import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.Command;
+import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.history.Reading;
@@ -118,12 +118,14 @@ public final class LossRule {
         return outage.start() >= from
                 && switch (outage.kind) {
                     case WIPE -> true;
-                    case RESTORE -> history.rewinds.stream()
-                            .anyMatch(rewind -> rewind.server().equals(outage.server)
-                                    && rewind.snapshotTime() <= to
-                                    && rewind.time() >= from);
-                    case UNPLUG -> !conditions.flushesBeforeResponding(outage.group)
-                            && outage.start() < lastFlushDue(outage, from, to);
+                    case RESTORE ->
+                        history.rewinds.stream()
+                                .anyMatch(rewind -> rewind.server().equals(outage.server)
+                                        && rewind.snapshotTime() <= to
+                                        && rewind.time() >= from);
+                    case UNPLUG ->
+                        !conditions.flushesBeforeResponding(outage.group)
+                                && outage.start() < lastFlushDue(outage, from, to);
                     default -> false;
                 };
     }
