@@ -52,7 +52,7 @@ class InterruptedCommandsTest {
 
     private static Feature refusingSends(AtomicBoolean isRefusing) {
         return broker -> broker.stage(
-                Stage.values()[0],
+                Stage.AUTHORIZE,
                 descriptor -> !descriptor.spec().name().startsWith("SEND_")
                         ? null
                         : (request, exchange, handler) -> isRefusing.get()
