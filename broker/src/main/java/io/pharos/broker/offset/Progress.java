@@ -107,8 +107,11 @@ final class Progress {
      */
     synchronized void follow(Map<Integer, Long> offsets, Map<Integer, Long> resets, boolean keepHigher) {
         if (keepHigher) {
-            offsets.forEach((queueId, offset) ->
-                    update(queueId, own -> own.withOffset(Math.max(own.offset(), offset))));
+            offsets.forEach((queueId, offset) -> update(queueId, own -> {
+                long higher = Math.max(own.offset(), offset);
+                // Only the master knows whether a consumer has followed a reset.
+                return own.isResetPending() ? Position.at(higher) : own.withOffset(higher);
+            }));
         } else {
             replace(offsets);
         }
