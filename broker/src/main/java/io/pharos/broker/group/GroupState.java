@@ -160,7 +160,8 @@ final class GroupState implements StateComponent {
     public WayBack wayBack() {
         return WayBack.shared(
                 "Consumer groups",
-                "They stay, without the records of Spring declarations (`pharosDeclared`). A retry policy no longer binds remoting clients.");
+                "They stay, without the records of Spring declarations (`pharosDeclared`). A retry policy no longer binds remoting clients;"
+                        + " after a second takeover, set its limit again.");
     }
 
     @Override
