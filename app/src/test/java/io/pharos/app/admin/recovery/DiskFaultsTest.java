@@ -232,9 +232,7 @@ class DiskFaultsTest {
     void doctorAwaitsNoRepairOfWhatAFixedMasterHasSetAsideAfterACrash() throws Exception {
         List<String> sent = groupWithMessages(1, 5, LARGE, "enableControllerMode=false");
         rig.stop(1);
-        flip(rig.segment(1, 1), 1_000);
-        Files.delete(rig.directory(1).resolve("checkpoint"));
-        Files.createFile(rig.directory(1).resolve("abort"));
+        tearLog(1, 1, 1_000);
         rig.start(1);
         assertThat(rig.directory(1).resolve("damaged")).isNotEmptyDirectory();
         rig.start(2, "brokerRole=SLAVE", "brokerId=1");
@@ -242,6 +240,42 @@ class DiskFaultsTest {
         sent.remove("m3");
         rig.awaitMessagesEverywhere(sent);
         assertThat(rig.run("doctor")).doesNotContain("has a corrupt record");
+    }
+
+    /** The torn record is far from the log's end, or within the part that a slave compares with its master's. */
+    @ParameterizedTest
+    @ValueSource(ints = {LARGE, 1_000})
+    void fixedSlaveFetchesWhatAPowerFailureHasTorn(int bytes) throws Exception {
+        List<String> sent = groupWithMessages(1, 10, bytes, "enableControllerMode=false");
+        rig.start(2, "brokerRole=SLAVE", "brokerId=1");
+        rig.awaitMessagesEverywhere(sent);
+        rig.stop(2);
+        tearLog(2, 0, 5_000);
+
+        rig.start(2, "brokerRole=SLAVE", "brokerId=1");
+
+        assertThat(rig.directory(2).resolve("damaged")).isNotEmptyDirectory();
+        sent.addAll(rig.send(1, "later", 1, 10));
+        rig.awaitMessagesEverywhere(sent);
+        assertThat(rig.run("doctor")).doesNotContain("has a corrupt record");
+    }
+
+    @Test
+    void fixedSlaveKeepsATornLogThatIsLongerThanItsMasters() throws Exception {
+        List<String> sent = groupWithMessages(1, 5, LARGE, "enableControllerMode=false");
+        rig.start(2, "brokerRole=SLAVE", "brokerId=1");
+        rig.awaitMessagesEverywhere(sent);
+        rig.stop(2);
+        rig.stop(1);
+        rig.moveAway(rig.directory(1));
+        tearLog(2, 0, 400_000);
+
+        rig.start(1);
+        rig.start(2, "brokerRole=SLAVE", "brokerId=1");
+
+        await().until(() -> rig.info(2, "pharosReplicationProblem").contains("may hold the only copy"));
+        sent.remove("m1");
+        assertThat(rig.messages(2)).isEqualTo(sent);
     }
 
     @Test
@@ -259,6 +293,13 @@ class DiskFaultsTest {
         rig.awaitOutput("broker elect b --replica 1", "is the master of b");
         await().pollDelay(Duration.ZERO)
                 .untilAsserted(() -> assertThat(rig.info(1, "timerCongestNum")).isEqualTo("4"));
+    }
+
+    /** Leaves the files of a stopped replica as a power failure does that loses a page before the log's last ones. */
+    private void tearLog(int replica, int segment, long position) throws IOException {
+        flip(rig.segment(replica, segment), position);
+        Files.delete(rig.directory(replica).resolve("checkpoint"));
+        Files.createFile(rig.directory(replica).resolve("abort"));
     }
 
     private static void flip(Path path, long position) throws IOException {

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Makes a slave's log a prefix of its master's, and its state that of the log, before the stream starts. A log that cannot
  * be continued is {@linkplain ReplicaLog#clear moved aside}, never deleted. Blocks.
  *
- * @param epochs null with fixed roles, where a log is never truncated
+ * @param epochs null with fixed roles, where a log is truncated only to fetch its corrupt records again
  * @param recopy whether the group can do without this log while it is copied again to get its lost start back
  */
 record LogAlignment(
@@ -29,6 +29,9 @@ record LogAlignment(
         log.flush();
         if (epochs != null && !isEmpty()) {
             truncateToCommonPoint(epochs);
+        } else if (log.firstCorrupt() >= 0 && log.end() <= theirs.end()) {
+            // A master with a shorter log has lost data, and this log may have the only copy.
+            truncate(log.end());
         }
         if (!isEmpty()) {
             clearIfNotContinued();
@@ -73,8 +76,12 @@ record LogAlignment(
             }
             state.saveTail(epoch, Math.max(common, log.start()));
         }
+        truncate(common);
+    }
+
+    /** Truncates where the logs part, or at an earlier corrupt range that the master still has. */
+    private void truncate(long common) throws IOException {
         long corrupt = log.firstCorrupt();
-        // Corrupt records are fetched again if the master still has them.
         long offset = corrupt >= theirs.start() ? Math.min(common, corrupt) : common;
         if (offset <= log.start() && log.start() > 0) {
             clear("it has no record in common with the master's");
