@@ -388,6 +388,23 @@ class DamagedFolderTest {
         assertThat(check()).containsExactly("the last segment " + following + " was empty and is deleted");
     }
 
+    /** A write that fails truncates its segment, and the next one may exist already, with or without its length. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, StoreRig.SEGMENT})
+    void shortSegmentBeforeAnUnusedOneIsPadded(int unusedBytes) throws Exception {
+        long last = sent.get(MESSAGES - 1).physicalOffset(0) / StoreRig.SEGMENT;
+        truncate(segment(last), StoreRig.SEGMENT - 1);
+        Files.write(segment(last + 1), new byte[unusedBytes]);
+        assertThat(check()).anySatisfy(line -> assertThat(line).contains(segment(last) + " had", "padded with zeros"));
+    }
+
+    @Test
+    void shortSegmentBeforeAUsedOneIsRefusedUntouched() throws Exception {
+        truncate(segment(0), 1_000);
+        assertThatThrownBy(() -> StoreRig.open(settings)).hasMessageContaining(segment(0) + " has 1000 bytes");
+        assertThat(segment(0)).hasSize(1_000);
+    }
+
     @Test
     void offsetsAreNotReusedAfterTheLastSegmentIsLost() throws Exception {
         // A checkpoint covers the segment, so the disk has lost flushed data.

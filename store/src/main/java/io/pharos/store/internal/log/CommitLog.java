@@ -6,6 +6,7 @@ import io.pharos.protocol.message.RecordFormat;
 import io.pharos.store.internal.file.DiskReserve;
 import io.pharos.store.internal.file.StoreDirectory;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,17 +67,16 @@ public final class CommitLog implements AutoCloseable {
     private static void openAll(
             Path directory, List<Path> files, int segmentBytes, List<Segment> segments, List<String> report)
             throws IOException {
+        checkSizes(files, segmentBytes);
         for (int i = 0; i < files.size(); i++) {
             Path file = files.get(i);
             long length = Files.size(file);
-            long start = Long.parseLong(String.valueOf(file.getFileName()));
-            boolean last = i == files.size() - 1;
-            if (last && length == 0) {
+            long start = startOf(file);
+            if (i == files.size() - 1 && length == 0) {
                 report.add("the last segment " + file + " was empty and is deleted");
                 Files.delete(file);
                 continue;
             }
-            check(file, start, length, segmentBytes, last);
             if (!segments.isEmpty() && segments.get(segments.size() - 1).end() != start) {
                 throw new IOException(
                         "between " + segments.get(segments.size() - 1).file() + " and " + file
@@ -102,11 +102,36 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    private static void check(Path file, long start, long length, int segmentBytes, boolean last) throws IOException {
-        if (length > segmentBytes || (!last && length != segmentBytes) || start % segmentBytes != 0) {
-            throw new IOException("segment " + file + " has " + length + " bytes and starts at " + start
-                    + ", but mappedFileSizeCommitLog is " + segmentBytes + "; set it to the size that the files have");
+    /** A failed write can leave the last segment with records short, although the next one has been created ahead. */
+    private static void checkSizes(List<Path> files, int segmentBytes) throws IOException {
+        for (int i = 0; i < files.size(); i++) {
+            Path file = files.get(i);
+            long length = Files.size(file);
+            long start = startOf(file);
+            boolean isShort = length < segmentBytes && !areUnused(files.subList(i + 1, files.size()));
+            if (length > segmentBytes || isShort || start % segmentBytes != 0) {
+                throw new IOException("segment " + file + " has " + length + " bytes and starts at " + start
+                        + ", but mappedFileSizeCommitLog is " + segmentBytes
+                        + "; set it to the size that the files have");
+            }
         }
+    }
+
+    /** A used segment begins with the size of a record. */
+    private static boolean areUnused(List<Path> files) throws IOException {
+        for (Path file : files) {
+            try (InputStream in = Files.newInputStream(file)) {
+                byte[] size = in.readNBytes(Integer.BYTES);
+                if (!Arrays.equals(size, new byte[size.length])) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static long startOf(Path file) {
+        return Long.parseLong(String.valueOf(file.getFileName()));
     }
 
     /** Offset of the first byte that the log still has. */
