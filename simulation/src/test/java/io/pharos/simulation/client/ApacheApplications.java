@@ -2,6 +2,7 @@ package io.pharos.simulation.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.client.producer.TransactionChecker.Outcome;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.history.Subscription;
@@ -22,10 +23,13 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.MessageQueueSelector;
 import org.apache.rocketmq.client.producer.SendCallback;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.client.producer.TransactionListener;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
@@ -70,6 +74,37 @@ final class ApacheApplications {
         DefaultMQProducer producer = producer(client);
         client.sendWithKeys(
                 send -> record(client, send, producer.send(message(send), selectorFor(send.key), send.key)));
+    }
+
+    static void sendTransactions(Client client) throws MQClientException {
+        TransactionMQProducer producer = new TransactionMQProducer(Names.TRANSACTION_GROUP, signature());
+        producer.setTransactionListener(new TransactionListener() {
+            @Override
+            public LocalTransactionState executeLocalTransaction(Message message, Object send) {
+                return stateOf(client.runTransaction((Send) send, Send.UNKNOWN_QUEUE));
+            }
+
+            @Override
+            public LocalTransactionState checkLocalTransaction(MessageExt message) {
+                return stateOf(client.check(new String(message.getBody(), UTF_8)));
+            }
+        });
+        start(client, producer);
+        client.sendTransactions(send -> {
+            SendResult result = producer.sendMessageInTransaction(message(send), send);
+            // With another status, the client rolls back and never calls the listener.
+            if (result.getSendStatus() != SendStatus.SEND_OK) {
+                record(client, send, result);
+            }
+        });
+    }
+
+    private static LocalTransactionState stateOf(Outcome outcome) {
+        return switch (outcome) {
+            case COMMIT -> LocalTransactionState.COMMIT_MESSAGE;
+            case ROLLBACK -> LocalTransactionState.ROLLBACK_MESSAGE;
+            case UNKNOWN -> LocalTransactionState.UNKNOW;
+        };
     }
 
     /** Applications bring their own formulas: a remainder, any other index, or a consistent hash of the queues' names. */
@@ -124,7 +159,10 @@ final class ApacheApplications {
     }
 
     private static DefaultMQProducer producer(Client client) throws MQClientException {
-        DefaultMQProducer producer = new DefaultMQProducer(client.name, signature());
+        return start(client, new DefaultMQProducer(client.name, signature()));
+    }
+
+    private static DefaultMQProducer start(Client client, DefaultMQProducer producer) throws MQClientException {
         configure(client, producer);
         producer.start();
         client.keep(producer::shutdown);

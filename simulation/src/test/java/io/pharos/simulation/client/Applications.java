@@ -45,6 +45,7 @@ public final class Applications {
             Map.entry("http-keyed", HttpApplications::sendWithKeys),
             Map.entry("http-keyless", HttpApplications::sendWithoutKeys),
             Map.entry("transactions", PharosApplications::sendTransactions),
+            Map.entry("apache-transactions", ApacheApplications::sendTransactions),
             Map.entry("checker", PharosApplications::startChecker),
             Map.entry("dead-letters", PharosApplications::auditDeadLetters),
             Map.entry("probe", RevokedUsers::start),
@@ -58,6 +59,7 @@ public final class Applications {
             Map.entry("popping", new Consumer(Way.POP, "", PharosApplications::listenByPop)),
             Map.entry("apache-plain", new Consumer(Way.APACHE_PULL, "", ApacheApplications::listen)),
             Map.entry("keys", new Consumer(Way.POP, BY_KEY, PharosApplications::listenByPop)),
+            Map.entry("fifo", new Consumer(Way.ORDERED_POP, BY_QUEUE, PharosApplications::listenInOrderByPop)),
             Map.entry("http", new Consumer(Way.HTTP, BY_KEY, HttpApplications::work)),
             Map.entry("orderly", new Consumer(Way.PULL, BY_QUEUE, PharosApplications::listenInOrder)),
             Map.entry("busy", new Consumer(Way.PULL, BY_QUEUE, PharosApplications::listenSlowlyInOrder)),
@@ -162,7 +164,7 @@ public final class Applications {
         Period period = history.beginPeriod();
         if (client.reading != null) {
             client.reading.running.add(period);
-        } else if (List.of("transactions", "checker").contains(Names.programOf(client.name))) {
+        } else if (Names.programOf(client.name).matches(".*transactions|checker")) {
             history.checkers.add(period);
         }
         running.put(client.name, new Running(process, client, period));

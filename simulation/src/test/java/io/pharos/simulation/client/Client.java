@@ -1,6 +1,8 @@
 package io.pharos.simulation.client;
 
 import io.pharos.client.PharosClient;
+import io.pharos.client.producer.TransactionChecker.Outcome;
+import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.simulation.cluster.Site;
 import io.pharos.simulation.cluster.Time;
 import io.pharos.simulation.history.Delivery;
@@ -13,6 +15,7 @@ import io.pharos.testcluster.Users;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** One run of an application, in a process of its own. */
 final class Client {
@@ -84,6 +87,30 @@ final class Client {
                 }
             });
         }
+    }
+
+    /** Several local transactions are open at most times. */
+    void sendTransactions(Sender sender) {
+        for (int i = 0; i < 3; i++) {
+            sendWithoutKeys(Names.ORDERS, 1, sender);
+        }
+    }
+
+    /** A local transaction, once its half message is stored. Most commit. Of both kinds, every fourth is left to the checker. */
+    Outcome runTransaction(Send send, MessageQueue queue) {
+        history.sent(send, send.id % 3 != 0 ? queue : null);
+        Time.sleep(0, 4);
+        return ThreadLocalRandom.current().nextInt(4) == 0 ? Outcome.UNKNOWN : check(send.body());
+    }
+
+    /** The history is the application's database. A transaction that has been open for a minute has died with its process. */
+    Outcome check(String body) {
+        Send send = history.sendOf(body).orElseThrow();
+        if (send.isAcknowledged()) {
+            return Outcome.COMMIT;
+        }
+        boolean mayBeRunning = Double.isInfinite(send.end()) && history.now() < send.start() + 60;
+        return mayBeRunning ? Outcome.UNKNOWN : Outcome.ROLLBACK;
     }
 
     Send beginSend(String topic, String key) {

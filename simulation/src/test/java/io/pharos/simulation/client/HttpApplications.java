@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 /** Applications that use the HTTP API as its guide says. */
 final class HttpApplications {
     private static final int WORKERS = 2;
-    private static final int RETRY_SECONDS = 10;
 
     private HttpApplications() {}
 
@@ -66,12 +65,14 @@ final class HttpApplications {
                 .collect(Collectors.partitioningBy(receipt -> client.process(received.get(receipt))));
         received.values().forEach(delivery -> delivery.releaseAt(client.history.now()));
         List<String> done = bySuccess.get(true);
-        if (!done.isEmpty()
-                && calls.post(group + "/ack", Map.of("receipts", done)).status() == 200) {
+        List<Map<String, String>> failures = bySuccess.get(false).stream()
+                .map(receipt -> Map.of("receipt", receipt, "cause", "the worker fails on purpose"))
+                .toList();
+        if (!received.isEmpty()
+                && calls.post(group + "/ack", Map.of("receipts", done, "failures", failures))
+                                .status()
+                        == 200) {
             done.forEach(receipt -> received.get(receipt).confirm());
-        }
-        if (!bySuccess.get(false).isEmpty()) {
-            calls.post(group + "/extend", Map.of("receipts", bySuccess.get(false), "invisibleSeconds", RETRY_SECONDS));
         }
     }
 }

@@ -8,7 +8,7 @@ import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.producer.Producer;
 import io.pharos.client.producer.Transaction;
-import io.pharos.client.producer.TransactionChecker;
+import io.pharos.client.producer.TransactionChecker.Outcome;
 import io.pharos.simulation.cluster.Time;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
@@ -16,7 +16,6 @@ import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -58,26 +57,23 @@ final class PharosApplications {
                 .forEach(send -> client.attempt(send, sender));
     }
 
-    /** Most transactions commit. Of both kinds, every fourth is left to the checker. */
     static void sendTransactions(Client client) {
         Producer producer = startChecker(client);
-        client.sendWithoutKeys(Names.ORDERS, 1, send -> {
+        client.sendTransactions(send -> {
             try (Transaction transaction = producer.begin(message(send))) {
-                boolean commits = send.id % 3 != 0;
-                client.history.sent(send, commits ? transaction.receipt().queue() : null);
-                Time.sleep(0, 0.5);
-                if (ThreadLocalRandom.current().nextInt(4) > 0) {
-                    decide(client, transaction, commits);
-                }
+                decide(
+                        client,
+                        transaction,
+                        client.runTransaction(send, transaction.receipt().queue()));
             }
         });
     }
 
-    private static void decide(Client client, Transaction transaction, boolean commits) {
+    private static void decide(Client client, Transaction transaction, Outcome outcome) {
         try {
-            if (commits) {
+            if (outcome == Outcome.COMMIT) {
                 transaction.commit();
-            } else {
+            } else if (outcome == Outcome.ROLLBACK) {
                 transaction.rollback();
             }
         } catch (PharosException leftToChecker) {
@@ -85,20 +81,11 @@ final class PharosApplications {
         }
     }
 
-    /** The history is the application's database. A transaction that has been open for a minute has died with its process. */
     static Producer startChecker(Client client) {
-        TransactionChecker checker = message -> {
-            Send send = client.history.sendOf(message.text()).orElseThrow();
-            if (send.isAcknowledged()) {
-                return TransactionChecker.Outcome.COMMIT;
-            }
-            boolean mayBeRunning = Double.isInfinite(send.end()) && client.history.now() < send.start() + 60;
-            return mayBeRunning ? TransactionChecker.Outcome.UNKNOWN : TransactionChecker.Outcome.ROLLBACK;
-        };
         return client.keep(client.connect()
                 .producer()
-                .group("checkout")
-                .transactionChecker(checker, Names.ORDERS)
+                .group(Names.TRANSACTION_GROUP)
+                .transactionChecker(message -> client.check(message.text()), Names.ORDERS)
                 .start());
     }
 
@@ -120,6 +107,12 @@ final class PharosApplications {
         client.keep(consumer(client)
                 .usePop(Duration.ofSeconds(Subscription.INVISIBLE_SECONDS))
                 .listen(message -> process(client, message)));
+    }
+
+    static void listenInOrderByPop(Client client) {
+        client.keep(consumer(client)
+                .usePop(Duration.ofSeconds(Subscription.INVISIBLE_SECONDS))
+                .listenInOrder(message -> process(client, message)));
     }
 
     static void listenInOrder(Client client) {

@@ -1,6 +1,7 @@
 package io.pharos.simulation.cluster;
 
 import io.pharos.app.CommandLineEntry;
+import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.internal.runtime.SimulatedProcess;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
 /** Runs the real command line as the super user, each command in a process of its own, and does what it asks for. */
 public final class Operator {
     private static final Pattern RESTART_REQUEST = Pattern.compile("restart (\\S+) now");
+    private static final String CHANGE_COMPLETED = "kv deleted what=[" + NoteKeys.unfinished("");
     private static final int MAX_COMMAND_SECONDS = 900;
 
     private final Site site;
@@ -161,7 +163,10 @@ public final class Operator {
         SimulatedProcess process = new SimulatedProcess(site.operator, "pharos");
         if (mishap != null) {
             process.onSocketWrite(() -> mishap.count("request"));
-            history.onAudit(entry -> mishap.count(entry.split(" ", 2)[0]));
+            history.onAudit(entry -> {
+                command.hasCompleted |= Double.isInfinite(command.end()) && entry.startsWith(CHANGE_COMPLETED);
+                mishap.count(entry.split(" ", 2)[0]);
+            });
             Time.spawn(mishap::await);
         }
         String[] arguments =

@@ -64,6 +64,11 @@ public final class Site {
                     .replicas()
                     .forEach(node -> host(node).machine().stepClock(Duration.ofSeconds(skew.number(1))));
         }
+        for (Step disk : scenario.all(Verb.DISK).toList()) {
+            cluster.group(disk.word(0))
+                    .replicas()
+                    .forEach(node -> host(node).machine().setMaxFlushTime(Duration.ofMillis(disk.number(1))));
+        }
         applications = backend.newMachine("applications");
         operator = backend.newMachine("operator");
     }
@@ -77,6 +82,8 @@ public final class Site {
     private static void addGroup(ClusterBuilder builder, Step step) {
         if (step.word(1).equals("elected")) {
             builder.elected(step.word(0), 3);
+        } else if (step.arguments().contains("sync")) {
+            builder.masterWithSlaves(step.word(0), 1, "brokerRole=SYNC_MASTER", "inSyncReplicas=2");
         } else if (step.word(1).equals("slaved")) {
             builder.masterWithSlaves(step.word(0), 1);
         } else {

@@ -19,6 +19,9 @@ public final class Command extends Period {
     /** Whether it repeats one that has failed or was interrupted, after everything is repaired. */
     public boolean isFinalRepeat;
 
+    /** Whether it has told a name server that its change is complete. It may have been killed before it could say so. */
+    public boolean hasCompleted;
+
     Command(double start, String line) {
         super(start);
         this.line = line;

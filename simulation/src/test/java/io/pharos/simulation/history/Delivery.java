@@ -11,7 +11,7 @@ public final class Delivery extends Period {
 
     private boolean hasFailed;
     private boolean isConfirmed;
-    private boolean isOverdue;
+    private double releaseTime = Double.POSITIVE_INFINITY;
 
     Delivery(double start, Send send, int process) {
         super(start);
@@ -30,12 +30,17 @@ public final class Delivery extends Period {
 
     /** An HTTP worker has finished all messages of a response at this time. */
     public void releaseAt(double time) {
-        isOverdue = time > start() + Subscription.INVISIBLE_SECONDS - 1;
+        releaseTime = time;
+    }
+
+    /** Infinite if the HTTP worker was killed before that. */
+    public double releaseTime() {
+        return releaseTime;
     }
 
     /** Whether an HTTP worker has held it for its whole invisible time. */
     public boolean isOverdue() {
-        return isOverdue;
+        return Double.isFinite(releaseTime) && releaseTime > start() + Subscription.INVISIBLE_SECONDS - 1;
     }
 
     public void confirm() {

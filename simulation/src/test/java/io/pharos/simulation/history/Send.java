@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** One attempt of an application to send a message, whose body is the id. */
 public final class Send extends Period {
-    /** The queue of an acknowledged HTTP send, until a consumer has shown the real one. */
+    /** The queue of an acknowledged send whose producer does not learn it, until a consumer has shown the real one. */
     public static final MessageQueue UNKNOWN_QUEUE = new MessageQueue("unknown", "unknown", 0);
 
     public final int id;
@@ -56,7 +56,7 @@ public final class Send extends Period {
 
     /** A transaction counts as acknowledged once its half message is, and its local transaction has committed. */
     public boolean isTransactional() {
-        return program().equals("transactions");
+        return program().endsWith("transactions");
     }
 
     public boolean isByHttp() {

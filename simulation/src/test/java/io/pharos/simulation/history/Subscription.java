@@ -21,7 +21,7 @@ public record Subscription(String group, String topic, Way way, boolean isOrdere
     }
 
     public static int backoffSeconds(Way way, boolean isOrdered, int failures) {
-        return isOrdered && !way.pops() ? 1 : 5 * failures;
+        return way == Way.ORDERED_POP || (isOrdered && !way.pops()) ? 1 : 5 * failures;
     }
 
     /** A client, and how it tells the broker what it has finished. */
@@ -30,10 +30,11 @@ public record Subscription(String group, String topic, Way way, boolean isOrdere
         POLL,
         APACHE_PULL,
         POP,
+        ORDERED_POP,
         HTTP;
 
         public boolean pops() {
-            return this == POP || this == HTTP;
+            return this == POP || this == ORDERED_POP || this == HTTP;
         }
     }
 }

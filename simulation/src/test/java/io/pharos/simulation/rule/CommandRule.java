@@ -56,7 +56,7 @@ public final class CommandRule {
             return !isUndone(removal, command);
         }
         return removal.overlaps(command.start(), command.end())
-                || (removal.hasSucceeded() && !isUndone(removal, command));
+                || ((removal.hasSucceeded() || removal.hasCompleted) && !isUndone(removal, command));
     }
 
     private boolean isUndone(Command removal, Command command) {

@@ -79,18 +79,23 @@ public final class Conditions {
                 .toList();
     }
 
-    /** Whether a group has started, and has no fault but that of a fixed slave, or of one of three replicas. */
+    /** Whether a group has started, and has no fault but that of a fixed slave that it does not need, or of one of three replicas. */
     boolean serves(String group, double from, double to) {
         List<Outage> own = outagesOf(group, from, to);
         return isMember(group, from)
                 && (isElected(group)
                         ? own.size() <= 1 && own.stream().noneMatch(Outage::isOfNetwork)
-                        : own.stream().noneMatch(Conditions::isOfFixedMaster));
+                        : own.stream().noneMatch(outage -> isOfFixedMaster(outage) || needsSlave(group)));
     }
 
     /** In a group with fixed roles, the first broker is the master. */
     static boolean isOfFixedMaster(Outage outage) {
         return outage.server.endsWith("-1");
+    }
+
+    /** Whether a fixed master acknowledges only what its slave has too. */
+    boolean needsSlave(String group) {
+        return has(group, "sync");
     }
 
     boolean hasFixedSlave(String group) {

@@ -15,6 +15,7 @@ public record Finding(Kind kind, String subject, String detail) {
     /** What has gone wrong, with the rows of the guarantees that forbid it. */
     public enum Kind {
         LOST(Row.ONE_BROKER, Row.THREE_REPLICAS, Row.ASYNC_MASTER, Row.SYNC_FLUSH, Row.ASYNC_FLUSH, Row.TRANSACTION),
+        NOT_REPLICATED(Row.THREE_REPLICAS, Row.SYNC_MASTER),
         UNCOMMITTED_DELIVERED(Row.TRANSACTION),
         STORED_TWICE(Row.RESEND, Row.TRANSACTION),
         REPEATED(Row.CONSUMER_FAILURE, Row.REBALANCE, Row.LOST_COMMIT, Row.OFFSET_FLUSH, Row.REWIND),

@@ -186,7 +186,7 @@ public final class RepeatRule {
     /** An offset cannot pass a message that is still being processed. */
     private static double committedAt(Reading reading, Delivery delivery) {
         if (reading.way.pops()) {
-            return delivery.end() + ACK_SECONDS;
+            return (reading.way == Subscription.Way.HTTP ? delivery.releaseTime() : delivery.end()) + ACK_SECONDS;
         }
         return COMMIT_SECONDS
                 + reading.deliveries.values().stream()

@@ -20,6 +20,7 @@ import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.rule.LossRule;
 import io.pharos.simulation.rule.OrderRule;
 import io.pharos.simulation.rule.RepeatRule;
+import io.pharos.simulation.rule.ReplicaRule;
 import io.pharos.simulation.rule.SendRule;
 import io.pharos.simulation.scenario.Names;
 import io.pharos.simulation.scenario.Scenario;
@@ -91,6 +92,7 @@ public final class Run {
         Changes changes = new Changes(history);
         return Stream.of(
                         new LossRule(history, conditions).check(excuses),
+                        new ReplicaRule(history, conditions).check(),
                         new RepeatRule(history, conditions, excuses).check(),
                         new OrderRule(history, conditions, changes, excuses).check(),
                         new AccessRule(history, conditions, excuses).check(),

@@ -7,11 +7,13 @@ import java.util.stream.Stream;
 /** Applications whose listeners fail, hang and die, on brokers that fail over and whose disks fail. */
 final class DeliveryScenario {
     private static final List<String> CONSUMERS =
-            List.of("plain", "popping", "keys", "http", "orderly", "apache-plain", "apache-orderly");
+            List.of("plain", "popping", "keys", "fifo", "http", "orderly", "apache-plain", "apache-orderly");
 
     private final Script script;
     private final List<String> consumers = new ArrayList<>();
-    private boolean hasTransactions;
+
+    /** The producer of transactions; null for none. */
+    private String transactions;
 
     DeliveryScenario(Script script) {
         this.script = script;
@@ -30,17 +32,22 @@ final class DeliveryScenario {
     }
 
     private void cluster() {
-        script.addGroup("a", 75, 40, "");
+        String options = script.chance(60) ? "sync" : "";
+        script.addGroup("a", 65, 50, options);
         if (script.chance(40)) {
             script.groups.remove("b");
         } else {
-            script.addGroup("b", 0, 25, "");
+            script.addGroup("b", 0, 40, options);
         }
         script.nameServers = script.chance(script.elected.isEmpty() ? 20 : 60) ? 3 : 1;
         script.add("nameservers %d", script.nameServers);
         for (String group : script.groups) {
-            if (script.chance(50)) {
+            // A slave stops following a master that has lost the end of its log.
+            if (script.chance(50) || (options.equals("sync") && script.slaved.contains(group))) {
                 script.add("set %s flushDiskType=SYNC_FLUSH", group);
+            }
+            if (script.chance(50)) {
+                script.add("disk %s %d", group, script.between(20, 150));
             }
             // With several segments, a full disk would delete unread messages.
             script.add(
@@ -54,7 +61,7 @@ final class DeliveryScenario {
             script.run("topic update orders --dedup 30m");
         }
         List<String> groups = Stream.concat(
-                        Stream.of(script.oneOf(CONSUMERS), script.oneOf(List.of("popping", "keys", "plain"))),
+                        Stream.of(script.oneOf(CONSUMERS), script.oneOf(List.of("popping", "keys", "fifo", "plain"))),
                         CONSUMERS.stream().filter(name -> script.chance(8)))
                 .distinct()
                 .toList();
@@ -64,9 +71,9 @@ final class DeliveryScenario {
         }
         script.add("start %s", script.oneOf(List.of("keyed", "keyed", "keyed", "http-keyed")));
         script.startSome(25, "keyless", "http-keyless", "apache-sync");
-        hasTransactions = script.chance(60);
-        if (hasTransactions) {
-            script.add("start transactions");
+        if (script.chance(60)) {
+            transactions = script.oneOf(List.of("transactions", "apache-transactions"));
+            script.add("start %s", transactions);
         }
         for (String group : groups) {
             if (script.chance(40)) {
@@ -81,7 +88,9 @@ final class DeliveryScenario {
     private void episode() {
         String group = script.chance(70) ? "a" : script.oneOf(script.groups);
         int kind = script.between(0, 99);
-        if (kind < 50) {
+        if (kind < 20 && (script.elected.contains(group) || script.slaved.contains(group))) {
+            overlappingOutages(group);
+        } else if (kind < 55) {
             if (script.chance(30)) {
                 applicationFails();
                 script.pause(0, 10);
@@ -91,10 +100,10 @@ final class DeliveryScenario {
             } else {
                 serverFails(group);
             }
-        } else if (kind < 62) {
+        } else if (kind < 64) {
             script.add("powercut %d", script.between(0, 10));
             script.pause(30, 70);
-        } else if (kind < 74) {
+        } else if (kind < 78) {
             backlogInOutage(group);
         } else if (kind < 90) {
             applicationFails();
@@ -123,11 +132,28 @@ final class DeliveryScenario {
         script.pause(15, 30);
     }
 
+    /** Several replicas of a group fail at about one time, and return in any order. */
+    private void overlappingOutages(String group) {
+        int replicas = script.elected.contains(group) ? 3 : 2;
+        for (int rounds = script.between(1, 3); rounds > 0; rounds--) {
+            int first = script.between(1, replicas);
+            int failing = script.between(2, replicas);
+            int maxGap = script.oneOf(List.of(0, 2, 8));
+            for (int i = 0; i < failing; i++) {
+                String verb = script.oneOf(List.of("kill", "kill", "unplug", "unplug", "isolate"));
+                int seconds = script.chance(40) ? script.between(1, 5) : script.between(15, 35);
+                script.add("%s %s-%d %d", verb, group, 1 + (first + i) % replicas, seconds);
+                script.pause(0, maxGap);
+            }
+            script.pause(35, 50);
+        }
+    }
+
     private void applicationFails() {
         String consumer = script.oneOf(consumers);
         int kind = script.between(0, 99);
-        if (kind < 25 && hasTransactions) {
-            script.add("crash transactions %d", script.between(2, 50));
+        if (kind < 25 && transactions != null) {
+            script.add("crash %s %d", transactions, script.between(2, 50));
         } else if (kind < 85) {
             script.add("%s %s %d", kind < 65 ? "crash" : "hang", consumer, script.between(2, 120));
         } else {

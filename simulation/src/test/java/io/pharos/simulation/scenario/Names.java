@@ -19,6 +19,8 @@ public final class Names {
     /** The user of all applications, which no command changes. */
     public static final String APPLICATION_USER = "shop";
 
+    public static final String TRANSACTION_GROUP = "checkout";
+
     public static final List<String> REVOCABLE_USERS = List.of("temp1", "temp2", "temp3");
 
     /** Has a right to {@link #SCRATCH}, which ends with that topic's deletion. */

@@ -30,7 +30,7 @@ final class Script {
         if (!kind.equals("single")) {
             (kind.equals("elected") ? elected : slaved).add(group);
         }
-        add("group %s %s %s", group, kind, options);
+        add("group %s %s %s", group, kind, options.equals("sync") && !kind.equals("slaved") ? "" : options);
         if (chance(50)) {
             add("skew %s %d", group, between(-400, 400));
         }

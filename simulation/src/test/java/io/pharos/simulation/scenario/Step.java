@@ -18,10 +18,15 @@ public record Step(Verb verb, List<String> arguments) {
     public enum Verb {
         /** {@code nameservers COUNT}. */
         NAMESERVERS,
-        /** {@code group NAME single|slaved|elected [spare]}. A spare group starts before {@code broker add} names it. */
+        /**
+         * {@code group NAME single|slaved|elected [spare|sync]}. A spare group starts before {@code broker add} names it. With
+         * {@code sync}, a fixed master needs its slave for each send.
+         */
         GROUP,
         /** {@code skew TARGET SECONDS}: how far the wall clock is ahead, from the start. */
         SKEW,
+        /** {@code disk GROUP MILLISECONDS}: how long a flush takes at most, instead of one millisecond. */
+        DISK,
         /** {@code set GROUP KEY=VALUE...}: settings of a group's brokers. */
         SET,
         /** {@code limit command|delay SECONDS}: no command may take longer, or no message may wait longer for a consumer. */
@@ -93,7 +98,7 @@ public record Step(Verb verb, List<String> arguments) {
 
         /** Whether it describes the cluster, and so applies before the first step. */
         public boolean isSetup() {
-            return this == NAMESERVERS || this == GROUP || this == SKEW || this == SET || this == LIMIT;
+            return List.of(NAMESERVERS, GROUP, SKEW, DISK, SET, LIMIT).contains(this);
         }
     }
 

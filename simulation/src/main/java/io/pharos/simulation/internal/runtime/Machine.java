@@ -6,12 +6,11 @@ import java.time.Duration;
 
 /** A simulated host, with its own address, wall clock and disk. */
 public final class Machine {
-    private static final int MAX_FLUSH_NANOS = 1_000_000;
-
     private final String name;
-    private final Disk disk = new Disk(Simulator.get()::nanos, Machine::waitForFlush);
+    private final Disk disk = new Disk(Simulator.get()::nanos, this::waitForFlush);
     private InetAddress address;
     private long wallOffsetMillis;
+    private Duration maxFlushTime = Duration.ofMillis(1);
 
     /** Its wall clock differs from the simulator's by the skew. */
     public Machine(String name, InetAddress address, Duration skew) {
@@ -50,11 +49,17 @@ public final class Machine {
         return disk;
     }
 
-    private static void waitForFlush() {
+    /** Each flush takes a random time up to this one. */
+    public void setMaxFlushTime(Duration time) {
+        maxFlushTime = time;
+    }
+
+    private void waitForFlush() {
+        int nanos = Simulator.get().random().nextInt(1, (int) maxFlushTime.toNanos());
         boolean interrupted = Thread.interrupted();
         try {
             // A sleep keeps a permit of LockSupport for the program's next park.
-            Thread.sleep(0, Simulator.get().random().nextInt(1, MAX_FLUSH_NANOS));
+            Thread.sleep(nanos / 1_000_000, nanos % 1_000_000);
         } catch (InterruptedException meanwhile) {
             interrupted = true;
         }
