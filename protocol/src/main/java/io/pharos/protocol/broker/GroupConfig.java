@@ -31,8 +31,8 @@ import java.util.TreeMap;
  * @param groupSysFlag Apache RocketMQ's system flags of the group
  * @param consumeTimeoutMinute only stored and reported
  * @param attributes in requests these are changes: {@code +name} or {@code name} sets one, {@code -name} removes it
- * @param others other fields by name, as raw JSON: those of newer brokers, and {@code groupRetryPolicy} and
- *     {@code subscriptionDataSet}, which apply to pop consumers
+ * @param others other fields by name, as raw JSON: those of newer brokers, {@code groupRetryPolicy}, and
+ *     {@code subscriptionDataSet}, which is only stored and reported
  */
 public record GroupConfig(
         String name,

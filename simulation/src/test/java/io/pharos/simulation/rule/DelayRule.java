@@ -168,6 +168,7 @@ public final class DelayRule {
         boolean isAtSlave = conditions.hasFixedSlave(group)
                 && !reading.way.pops()
                 && !reading.isOrdered
+                && !loss.mayHaveLostData(group, from)
                 && conditions.outagesOf(group, send.start() - Conditions.NOTICE_SECONDS, to).stream()
                         .allMatch(outage -> Conditions.isOfFixedMaster(outage)
                                 && outage.kind == Verb.KILL

@@ -58,6 +58,8 @@ public enum Excuse {
     FAULT_IS_RECENT(Row.DETECTION),
     /** The broker group of the message or its key was down or full, or every writable one was. */
     GROUP_DOWN(Row.GROUP_DOWN),
+    /** A fixed master stored the message without the slave that it needs. */
+    SLAVE_MISSING(Row.FIXED_SLAVE_DOWN),
     /** A broker group had missed a change of the name, and those that have it were down. */
     CHANGE_MISSED(Row.GROUP_DOWN),
     /** An ordered group waited for the old queues of a broker group that was down. */

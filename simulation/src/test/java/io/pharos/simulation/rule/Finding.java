@@ -27,7 +27,14 @@ public record Finding(Kind kind, String subject, String detail) {
         REVOKED_USER_ADMITTED(Row.REVOKED, Row.DELETED_TOPIC, Row.UNINFORMED_BROKER),
         DELETED_MESSAGE_DELIVERED(Row.DELETED_TOPIC),
         NEEDLESS_DECISION(Row.DELETED_TOPIC),
-        SEND_FAILED(Row.ONE_WAY, Row.NAME_SERVER_DOWN, Row.REPLICA_DOWN, Row.GROUP_DOWN, Row.DETECTION, Row.PLANNED),
+        SEND_FAILED(
+                Row.ONE_WAY,
+                Row.NAME_SERVER_DOWN,
+                Row.REPLICA_DOWN,
+                Row.FIXED_SLAVE_DOWN,
+                Row.GROUP_DOWN,
+                Row.DETECTION,
+                Row.PLANNED),
         DELIVERY_DELAYED(
                 Row.CONTROLLERS_DOWN,
                 Row.FIXED_MASTER_DOWN,

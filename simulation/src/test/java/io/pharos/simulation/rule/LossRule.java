@@ -40,9 +40,9 @@ public final class LossRule {
         return check(new Excuses()).anyMatch(finding -> finding.kind() == Finding.Kind.LOST);
     }
 
-    /** Whether a fixed master may have lost records that its slave has. */
-    public boolean mayHaveLostData(String group) {
-        return conditions.outagesOf(group, 0, history.now()).stream()
+    /** Whether a fixed master may have lost records that its slave has, before a time. */
+    public boolean mayHaveLostData(String group, double time) {
+        return conditions.outagesOf(group, 0, time).stream()
                 .filter(Conditions::isOfFixedMaster)
                 .anyMatch(outage -> outage.kind == Verb.RESTORE
                         || (outage.kind == Verb.UNPLUG && !conditions.flushesBeforeResponding(group)));

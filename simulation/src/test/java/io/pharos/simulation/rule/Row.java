@@ -57,6 +57,7 @@ public enum Row {
     REPLICA_DOWN("ClientFailoverTest", "ClusterFaultTest"),
     CONTROLLERS_DOWN,
     FIXED_MASTER_DOWN("OutageCommandsTest"),
+    FIXED_SLAVE_DOWN,
     GROUP_DOWN("BystandersTest"),
     FULL_DISK("NoSpaceLeftTest"),
     NETWORK,

@@ -9,11 +9,15 @@ import io.pharos.simulation.scenario.Step.Verb;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** No send fails while a broker group that can store it runs, once its client has had time to notice a fault. */
 public final class SendRule {
+    private static final Pattern STORED_WITHOUT_SLAVE =
+            Pattern.compile("stored on the master only|with code 12|SLAVE_NOT_AVAILABLE|FLUSH_SLAVE_TIMEOUT");
+
     private final History history;
     private final Conditions conditions;
     private final Changes changes;
@@ -41,6 +45,9 @@ public final class SendRule {
         if (awaitsMissedChange(send)) {
             return Excuse.CHANGE_MISSED;
         }
+        if (lacksSlave(send)) {
+            return Excuse.SLAVE_MISSING;
+        }
         if (!conditions.acceptsSends(from, to)) {
             return Excuse.GROUP_DOWN;
         }
@@ -53,6 +60,16 @@ public final class SendRule {
             return Excuse.GROUP_DOWN;
         }
         return hasAnotherGroupToTry(send) ? null : conditions.disturbance(needed, settling, from, to);
+    }
+
+    /** No client tries another broker group after a response that says that the message is stored. */
+    private boolean lacksSlave(Send send) {
+        return STORED_WITHOUT_SLAVE.matcher(String.valueOf(send.failure())).find()
+                && conditions
+                        .groups()
+                        .filter(conditions::needsSlave)
+                        .anyMatch(group ->
+                                !conditions.serves(group, send.start() - Conditions.NOTICE_SECONDS, send.end()));
     }
 
     /** A key that a send names needs only its own broker group, unless keys have moved since its last send. */

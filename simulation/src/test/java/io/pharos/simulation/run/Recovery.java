@@ -17,6 +17,7 @@ import io.pharos.simulation.scenario.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Ends a run as an operator would: heals everything, repeats what has failed, and follows the remedies of {@code doctor}. */
 final class Recovery {
@@ -96,7 +97,7 @@ final class Recovery {
     /** {@code doctor} also compares the groups' topics, consumer groups, users, quotas and settings. */
     private void followRemedies() {
         Command doctor = operator.run("doctor");
-        for (int round = 0; round < REMEDY_ROUNDS && !doctor.hasSucceeded(); round++) {
+        for (int round = 0; round < REMEDY_ROUNDS && !isClean(doctor); round++) {
             REMEDY.matcher(doctor.output)
                     .results()
                     .map(remedy -> remedy.group(1))
@@ -107,19 +108,30 @@ final class Recovery {
             doctor = operator.run("doctor");
         }
         String report = doctor.output.toString();
-        if (!doctor.hasSucceeded()) {
-            String kind = FINDING.matcher(report)
-                    .results()
-                    .map(finding -> finding.group(1))
-                    .findFirst()
-                    .orElse("doctor");
+        if (!isClean(doctor)) {
+            String kind = problemsOf(doctor).findFirst().orElse("doctor");
             findings.add(new Finding(Finding.Kind.NOT_RECOVERED, kind, report.strip()));
         }
     }
 
+    private boolean isClean(Command doctor) {
+        return doctor.hasSucceeded()
+                || (FINDING.matcher(doctor.output).find()
+                        && problemsOf(doctor).findAny().isEmpty());
+    }
+
+    /** A group whose listeners fail makes dead letters until it has caught up, and {@code RepeatRule} judges each of them. */
+    private Stream<String> problemsOf(Command doctor) {
+        boolean hasFailingListeners = history.readings.stream().anyMatch(reading -> reading.fails);
+        return FINDING.matcher(doctor.output)
+                .results()
+                .map(finding -> finding.group(1))
+                .filter(check -> !(hasFailingListeners && check.equals("dead_letters")));
+    }
+
     /** The manual's remedy for a fixed slave whose master has lost the end of its log. */
     private void replaceSlave(String group) {
-        if (loss.mayHaveLostData(group)) {
+        if (loss.mayHaveLostData(group, history.now())) {
             faults.begin(Step.parse("wipe " + group + "-2 1"));
         }
     }
