@@ -18,6 +18,9 @@ public final class Conditions {
     /** Pharos's client and the brokers need no refresh. */
     static final double NOTICE_SECONDS = 15;
 
+    /** A replica that returns is in the sync state set again after this time. */
+    private static final double REJOIN_SECONDS = 5;
+
     private final Scenario scenario;
     private final History history;
     private final List<Step> groups;
@@ -84,8 +87,18 @@ public final class Conditions {
         List<Outage> own = outagesOf(group, from, to);
         return isMember(group, from)
                 && (isElected(group)
-                        ? own.size() <= 1 && own.stream().noneMatch(Outage::isOfNetwork)
+                        ? own.size() <= 1
+                                && own.stream().noneMatch(outage -> outage.isOfNetwork() || mayBeAwaited(outage))
                         : own.stream().noneMatch(outage -> isOfFixedMaster(outage) || needsSlave(group)));
+    }
+
+    /** Whether all replicas were down during this outage, after another one had left the sync state set. */
+    private boolean mayBeAwaited(Outage outage) {
+        return outagesOf(outage.group, outage.start(), outage.end()).stream()
+                .map(last -> outagesOf(outage.group, last.start() - REJOIN_SECONDS, last.start()))
+                .anyMatch(
+                        all -> all.stream().map(each -> each.server).distinct().count() == 3
+                                && all.stream().anyMatch(each -> each.start() < outage.start()));
     }
 
     /** In a group with fixed roles, the first broker is the master. */

@@ -6,9 +6,11 @@ import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
 import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.history.Send;
+import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Step.Verb;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Every acknowledged message is processed or becomes a dead letter in each group, and no uncommitted one is delivered. */
@@ -73,26 +75,27 @@ public final class LossRule {
         return send.isAcknowledged() && excuseFor(reading, send) == null;
     }
 
-    /** The retry or the dead letter that follows a failure is a write too. */
+    /** The retry or the dead letter that follows a failure is a write too. Apache's consumer can send it as a producer, to any broker group. */
     private Excuse excuseFor(Reading reading, Send send) {
+        Predicate<String> stores = group -> reading.way == Subscription.Way.APACHE_PULL || send.mayBeIn(group);
         return Stream.concat(
                         Stream.ofNullable(excuseFor(send)),
                         reading.deliveriesOf(send).stream()
                                 .filter(Delivery::hasFailed)
-                                .map(failure -> excuseFor(send, failure.end(), failure.end() + 1)))
+                                .map(failure -> excuseFor(stores, failure.end(), failure.end() + 1)))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
     }
 
     private Excuse excuseFor(Send send) {
-        return mayBeDeleted(send) ? Excuse.TOPIC_DELETED : excuseFor(send, send.start(), send.end());
+        return mayBeDeleted(send) ? Excuse.TOPIC_DELETED : excuseFor(send::mayBeIn, send.start(), send.end());
     }
 
-    private Excuse excuseFor(Send send, double from, double to) {
+    private Excuse excuseFor(Predicate<String> stores, double from, double to) {
         return conditions
                 .groups()
-                .filter(send::mayBeIn)
+                .filter(stores)
                 .map(group -> excuseFor(group, from, to))
                 .filter(Objects::nonNull)
                 .findFirst()

@@ -264,7 +264,8 @@ public final class RepeatRule {
         return history.hadOutage(
                         send.start(),
                         end,
-                        outage -> outage.concerns(group -> reading.way == Subscription.Way.HTTP || send.mayBeIn(group)))
+                        outage -> outage.concerns(group ->
+                                reading.way == Subscription.Way.HTTP || !send.isAcknowledged() || send.mayBeIn(group)))
                 ? Excuse.COMMIT_LOST
                 : null;
     }
