@@ -295,9 +295,14 @@ final class GroupPositions implements Positions {
     }
 
     Break addBreak(String generation, Break.Cause cause, long logOffset) {
-        Break event = new Break(generation, cause, logOffset, clock.wallMillis());
+        Break event = newBreak(generation, cause, logOffset);
         generations.history().add(event, null);
         return event;
+    }
+
+    /** A break that takes effect only when its line is applied. */
+    Break newBreak(String generation, Break.Cause cause, long logOffset) {
+        return new Break(generation, cause, logOffset, clock.wallMillis());
     }
 
     boolean hasGeneration(String generation) {

@@ -128,6 +128,17 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
     }
 
     @Override
+    public void appendLoss() {
+        if (nextBreak.get().equals(Optional.of(Cause.LOSS))) {
+            Break loss = positions.newBreak(Break.newGeneration(), Cause.LOSS, log.end());
+            if (offerHistory(List.of(HistoryFormat.line(loss, null)))) {
+                nextBreak =
+                        () -> positions.hasGeneration(loss.generation()) ? Optional.empty() : Optional.of(Cause.LOSS);
+            }
+        }
+    }
+
+    @Override
     public void start() {
         long end = log.end();
         List<GroupTopic> rewound = positions.rewindLost(end);
@@ -295,14 +306,18 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
         while (!unloggedHistory.isEmpty()) {
             List<String> lines =
                     unloggedHistory.stream().limit(MAX_LINES_PER_RECORD).toList();
-            byte[] noOffsets = table.collect(List.of(), DataVersion.NONE).encode();
-            if (!log.offer(TableChange.encode(COMMITS, lines, noOffsets))) {
+            if (!offerHistory(lines)) {
                 isHistoryDue = true;
                 return false;
             }
             lines.forEach(unloggedHistory::remove);
         }
         return true;
+    }
+
+    private boolean offerHistory(List<String> lines) {
+        byte[] noOffsets = table.collect(List.of(), DataVersion.NONE).encode();
+        return log.offer(TableChange.encode(COMMITS, lines, noOffsets));
     }
 
     private boolean append(List<GroupTopic> keys) {

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.protocol.broker.CleanUp;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -278,6 +281,31 @@ class DiskFaultsTest {
         assertThat(rig.messages(2)).isEqualTo(sent);
     }
 
+    /** The replica with the longest log is elected, and hands over before it serves because that log is torn. */
+    @Test
+    void consumerOfLostMessagesIsMovedBackByTheSuccessorOfAMasterThatNeverServed() throws Exception {
+        groupWithMessages(3, 6, LARGE);
+        rig.crash(1, 2, 3);
+        tearLog(2, 1, 400_000);
+        for (int replica : new int[] {1, 3}) {
+            Files.deleteIfExists(rig.segment(replica, 2));
+            Files.delete(rig.segment(replica, 1));
+            Files.delete(rig.directory(replica).resolve("checkpoint"));
+        }
+
+        rig.launch(2);
+        rig.launch(1);
+        await().until(() -> rig.info(2, "pharosReplicationProblem").contains("has no master"));
+        rig.launch(3);
+
+        int master = rig.awaitHealthy();
+        rig.send(master, "new", 4, 10);
+        var pull = new PullMessage(
+                false, "g", ReplicaRig.TOPIC, 0, 8, 32, PullMessage.SUBSCRIPTION, 0, 0, "*", 0, "TAG", null);
+        Command response = rig.admin().call(rig.replica(master).address(), pull, ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(PullMessage.Answer.from(response.ext()).nextOffset()).isEqualTo(6);
+    }
+
     @Test
     void replicaThatLostItsSnapshotsCopiesTheState() throws Exception {
         groupWithMessages(3, 1, 10);
@@ -299,7 +327,7 @@ class DiskFaultsTest {
     private void tearLog(int replica, int segment, long position) throws IOException {
         flip(rig.segment(replica, segment), position);
         Files.delete(rig.directory(replica).resolve("checkpoint"));
-        Files.createFile(rig.directory(replica).resolve("abort"));
+        Files.writeString(rig.directory(replica).resolve("abort"), "");
     }
 
     private static void flip(Path path, long position) throws IOException {

@@ -35,6 +35,12 @@ public interface ReplicatedOffsets extends StateComponent, MasterService {
     void setLogComplete(boolean isComplete);
 
     /**
+     * Appends the break of an incomplete log before its master starts. A replica that has copied the log can then become the
+     * master itself, and nothing else would tell it of the loss.
+     */
+    void appendLoss();
+
+    /**
      * A name server has accepted this broker as the master, which may still be starting.
      *
      * @param change the id of the group's last change of store, which is a break unless the history has it; null for none

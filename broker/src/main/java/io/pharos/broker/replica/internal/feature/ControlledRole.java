@@ -249,7 +249,11 @@ final class ControlledRole implements RoleMode, ReplicaHost {
 
         log.fence(null);
         try {
+            boolean hasRecords = log.end() > log.start();
             storage.state().appendMarker();
+            if (hasRecords) {
+                replication.offsets.replicated().appendLoss();
+            }
         } finally {
             log.fence("the group is changing its master; send the request again");
         }
