@@ -119,7 +119,17 @@ public final class Faults {
             case RESET -> network.reset(machine);
             default -> throw new IllegalArgumentException("'" + step + "' is no fault");
         }
-        return () -> network.heal(machine);
+        return () -> heal(machine);
+    }
+
+    /** Its links to a machine that is still isolated stay cut. */
+    private void heal(Machine machine) {
+        network.heal(machine);
+        active.forEach((node, fault) -> {
+            if (fault.outage().kind == Verb.ISOLATE) {
+                network.cut(machine, host(node).machine());
+            }
+        });
     }
 
     private void loseData(Verb kind, ServerNode<?> node) {

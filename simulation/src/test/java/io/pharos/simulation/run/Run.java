@@ -33,6 +33,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -40,6 +43,8 @@ import java.util.stream.Stream;
 public final class Run {
     /** A distant operator leaves more time for a failure between two requests, and polls less often. */
     private static final Duration OPERATOR_DELAY = Duration.ofMillis(150);
+
+    private static final Duration MAX_DURATION = Duration.ofHours(2);
 
     private final Scenario scenario;
     private final History history;
@@ -70,7 +75,7 @@ public final class Run {
                 History history = new History();
                 Excuses excuses = new Excuses();
                 try (ProcessLogs logs = new ProcessLogs(history)) {
-                    List<Finding> findings = new ArrayList<>(new Run(scenario, history, directory).play(excuses));
+                    List<Finding> findings = new ArrayList<>(new Run(scenario, history, directory).playInTime(excuses));
                     findings.addAll(logs.uncaughtExceptions());
                     Map<String, Finding> examples = new LinkedHashMap<>();
                     findings.forEach(finding -> examples.putIfAbsent(finding.signature(), finding));
@@ -79,6 +84,17 @@ public final class Run {
             });
         } finally {
             Disks.delete(directory);
+        }
+    }
+
+    /** The servers' periodic tasks would keep a scenario going for good whose step never returns. */
+    private List<Finding> playInTime(Excuses excuses) throws Exception {
+        FutureTask<List<Finding>> playing = new FutureTask<>(() -> play(excuses));
+        Time.spawn(playing);
+        try {
+            return playing.get(MAX_DURATION.toSeconds(), TimeUnit.SECONDS);
+        } catch (TimeoutException endless) {
+            return List.of(new Finding(Finding.Kind.NOT_RECOVERED, "scenario", "it has not ended in " + MAX_DURATION));
         }
     }
 

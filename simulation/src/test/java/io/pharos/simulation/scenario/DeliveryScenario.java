@@ -10,6 +10,7 @@ final class DeliveryScenario {
             List.of("plain", "popping", "keys", "fifo", "http", "orderly", "apache-plain", "apache-orderly");
 
     private final Script script;
+    private final boolean hasSlowDisks;
     private final List<String> consumers = new ArrayList<>();
 
     /** The producer of transactions; null for none. */
@@ -17,6 +18,7 @@ final class DeliveryScenario {
 
     DeliveryScenario(Script script) {
         this.script = script;
+        hasSlowDisks = script.chance(50);
     }
 
     void write() {
@@ -46,7 +48,7 @@ final class DeliveryScenario {
             if (script.chance(50) || (options.equals("sync") && script.slaved.contains(group))) {
                 script.add("set %s flushDiskType=SYNC_FLUSH", group);
             }
-            if (script.chance(50)) {
+            if (hasSlowDisks) {
                 script.add("disk %s %d", group, script.between(20, 150));
             }
             // With several segments, a full disk would delete unread messages.
@@ -63,6 +65,9 @@ final class DeliveryScenario {
         List<String> groups = Stream.concat(
                         Stream.of(script.oneOf(CONSUMERS), script.oneOf(List.of("popping", "keys", "fifo", "plain"))),
                         CONSUMERS.stream().filter(name -> script.chance(8)))
+                // An ordered listener pops one message at a time, so it cannot keep up if each pop waits for a slow
+                // flush.
+                .map(name -> hasSlowDisks && name.equals("fifo") ? "keys" : name)
                 .distinct()
                 .toList();
         for (String group : groups) {
