@@ -147,7 +147,7 @@ public final class DelayRule {
         if (send.isTransactional() && !history.hadChecker(from - CHECK_SECONDS, to)) {
             return Excuse.TRANSACTION_OPEN;
         }
-        if (reading.isOrdered && wasBlocked(reading, send, since, to)) {
+        if ((reading.isOrdered && wasBlocked(reading, send, since, to)) || mayAwaitLastAttempt(reading, from, to)) {
             return Excuse.BEHIND_FAILING_MESSAGE;
         }
         if (!mayWaitForKeys(reading, to)) {
@@ -190,6 +190,18 @@ public final class DelayRule {
                         || (reading.way == Subscription.Way.POP
                                 ? send.key != null && send.key.equals(other.send.key)
                                 : send.queue().equals(other.send.queue())));
+    }
+
+    /** A pop listener starts nothing while a last attempt waits for a call that hangs. */
+    private static boolean mayAwaitLastAttempt(Reading reading, double from, double to) {
+        return reading.way == Subscription.Way.POP
+                && reading.deliveries.values().stream()
+                                        .flatMap(List::stream)
+                                        .filter(other -> other.end() > other.start() + 5 && other.overlaps(from, to))
+                                        .count()
+                                // Each such wait lasts for one invisible time at most.
+                                * Subscription.INVISIBLE_SECONDS
+                        >= to - from;
     }
 
     /** No group waits on account of the producers that follow routes, unless their keys have gathered. */

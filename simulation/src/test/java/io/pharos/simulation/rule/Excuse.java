@@ -68,7 +68,7 @@ public enum Excuse {
     KEYS_MOVING(Row.PHAROS_COMMAND),
     /** A consumer of the group had just failed. */
     CONSUMER_DOWN(Row.CONSUMER_DOWN),
-    /** An ordered group, or an HTTP worker, waited for a message on which its listener failed or hung. */
+    /** An ordered group, an HTTP worker or a last attempt waited for a message on which its listener failed or hung. */
     BEHIND_FAILING_MESSAGE(Row.FAILING_MESSAGE),
     /** The message was a transaction that waited for its check. */
     TRANSACTION_OPEN(Row.TRANSACTION);

@@ -199,11 +199,11 @@ public final class RepeatRule {
     /** Pharos's listeners finish their calls before they hand a queue over, unless one hangs or is being retried. */
     private boolean mayRebalance(Reading reading, Delivery earlier, double committed) {
         double since = earlier.start() - Conditions.SETTLING_SECONDS;
-        // Members that reach different brokers may disagree on who they are.
+        // Members that reach different brokers may disagree on who they are, and a name server can lose a broker for a
+        // moment.
         boolean handsOver = reading.way == Subscription.Way.PULL
                 && !reading.fails
-                && !history.hadOutage(
-                        earlier.start() - Conditions.NOTICE_SECONDS, committed, outage -> outage.group != null);
+                && !history.hadOutage(earlier.start() - Conditions.NOTICE_SECONDS, committed, any -> true);
         boolean hasLostRoute = history.hadOutage(since, committed, outage -> outage.group == null);
         boolean hasOtherQueues = history.hadOutage(since, committed, any -> true)
                 || history.commands.stream().anyMatch(command -> command.overlaps(since, committed));
