@@ -17,7 +17,11 @@ import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
 import java.time.Instant;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class PollConsumerTest extends ClusterFixture {
@@ -138,6 +142,19 @@ class PollConsumerTest extends ClusterFixture {
                 .startPolling();
         send("Later", 0, 5);
         assertThat(pollText(consumer, 5)).isEqualTo(numbers(0, 5));
+    }
+
+    /** The consumer reaches the broker only once the topic exists, so the broker may record the group's start too late. */
+    @RepeatedTest(10)
+    void latestListenerDoesNotSkipTheMessageThatCreatesTheTopic(RepetitionInfo repetition) {
+        String topic = "Later" + repetition.getCurrentRepetition();
+        Queue<String> received = new ConcurrentLinkedQueue<>();
+        ConsumerBuilder builder =
+                client.consumer(topic).subscribe(topic).allowMissingTopics().startFrom(StartPosition.LATEST);
+        boolean pops = repetition.getCurrentRepetition() % 2 == 0;
+        (pops ? builder.usePop(TIMEOUT) : builder).listen(message -> received.add(message.text()));
+        send(topic, 0, 1);
+        await().untilAsserted(() -> assertThat(received).containsExactly("0"));
     }
 
     @Test

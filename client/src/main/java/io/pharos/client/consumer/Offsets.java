@@ -26,6 +26,9 @@ final class Offsets {
     /** By topic, the queues that have been in every route since the start, and have not been assigned yet. */
     private final Map<String, Set<MessageQueue>> initialQueues = new HashMap<>();
 
+    /** The topics whose first route had no queue. No broker knew of the subscription before their first messages. */
+    private final Set<String> missingAtStart = new HashSet<>();
+
     Offsets(ConsumerContext context, OffsetStore store) {
         this.context = context;
         this.store = store;
@@ -33,13 +36,21 @@ final class Offsets {
 
     void routeChanged(String topic, Route route) {
         Set<MessageQueue> readable = new HashSet<>(route.readable());
+        if (readable.isEmpty() && !initialQueues.containsKey(topic)) {
+            missingAtStart.add(topic);
+        }
         initialQueues.computeIfAbsent(topic, unused -> readable).retainAll(readable);
     }
 
     CompletableFuture<Long> startOffset(AssignedQueue assigned) {
         MessageQueue queue = assigned.id;
         StartPosition fallback = startPosition(queue, assigned.delayed);
-        return store.load(queue)
+        boolean mayBeTooLate = missingAtStart.contains(queue.topic());
+        return store.load(
+                        queue,
+                        start -> mayBeTooLate
+                                ? lookUp(queue, fallback).thenApply(own -> Math.min(own, start))
+                                : CompletableFuture.completedFuture(start))
                 .thenCompose(stored -> stored.isPresent()
                         ? CompletableFuture.completedFuture(stored.getAsLong())
                         : lookUp(queue, fallback));
