@@ -66,7 +66,11 @@ class PollConsumerTest extends ClusterFixture {
 
     @Test
     void bulkPullIsLimitedByBytesAlone() {
-        send(cluster.topic("Bulk", 1), 0, 100);
+        String topic = cluster.topic("Bulk", 1);
+        // A pull may end before a large batch, which the broker does not unpack on its event loop.
+        for (int from = 0; from < 100; from += 10) {
+            send(topic, from, from + 10);
+        }
         assertThat(pulled(0, 1 << 20)).isEqualTo(32);
         assertThat(pulled(PullMessage.BULK, 1 << 20)).isEqualTo(100);
         assertThat(pulled(PullMessage.BULK, 1)).isOne();
