@@ -410,6 +410,8 @@ class AccessCommandsTest {
         String exported = "[{\"username\": \"new\", \"password\": \"hidden\"},\n"
                 + Files.readString(file).substring(1);
         List.of("user create later", "acl grant shop Sub Group:billing").forEach(this::admin);
+        // The broker stores its first user in the background, which changes that user's source.
+        await().untilAsserted(() -> assertThat(admin("user list")).contains("admin super yes 0 stored"));
         String before = admin("acl list") + admin("user list");
         String command = "acl import " + file + " --replace --broker a";
 
