@@ -42,7 +42,7 @@ public record Build(String version, int featureLevel) {
     public static final int BASE_LEVEL = 1;
 
     /** Raise it for each release that adds a kind of replicated state. docs/operations/upgrade.md lists the levels. */
-    public static final int MAX_LEVEL = 7;
+    public static final int MAX_LEVEL = 8;
 
     public static final String VERSION_KEY = "pharosVersion";
     public static final String LEVEL_KEY = "pharosFeatureLevel";
