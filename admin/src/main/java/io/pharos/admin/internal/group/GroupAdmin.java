@@ -31,7 +31,6 @@ import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -51,8 +50,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates and deletes consumer groups. */
 public final class GroupAdmin {
-    private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(2);
-
     private final AdminClient client;
 
     public GroupAdmin(AdminClient client) {
@@ -297,16 +294,10 @@ public final class GroupAdmin {
                 .sharing(Sharing.of(CatalogKind.GROUP).about(group)));
     }
 
-    /** A pop consumer that has just been closed does not unregister, so the brokers may need a moment to notice. */
     private void requireOffline(Scope scope, String group) {
-        Survey<Boolean> pops = Survey.of(
-                client,
-                scope,
-                broker -> client.poller().until(DISCONNECT_TIMEOUT, () -> !broker.hasPopConsumers(group)));
-        pops.value().values().forEach(hasNone -> {
-            if (!hasNone) {
-                throw AdminException.rejected("group " + group + " has running pop consumers; stop them first");
-            }
+        Survey<Optional<String>> pops = Survey.of(client, scope, broker -> StoppingConsumers.await(broker, group));
+        pops.value().values().stream().flatMap(Optional::stream).findFirst().ifPresent(reason -> {
+            throw AdminException.rejected("group " + group + " " + reason);
         });
         Partial<Optional<Group>> described = describeForDeletion(scope, group);
         // The executor decides on the groups that are down.

@@ -1,6 +1,7 @@
 package io.pharos.broker.offset.internal;
 
 import io.pharos.protocol.internal.group.GetGroupLag;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** What lag depends on besides offsets, queues and subscriptions. Thread-safe; never blocks. */
@@ -26,9 +27,14 @@ public interface LagFacts {
             return false;
         }
 
-        /** Whether a group has a connected pop consumer that is not a member. */
+        /** Whether a group has a running pop consumer that is not a member. */
         default boolean hasConsumers(String group) {
             return false;
+        }
+
+        /** When one of them that uses the HTTP API has last popped; empty if there is none. */
+        default OptionalLong lastHttpPopMillis(String group) {
+            return OptionalLong.empty();
         }
     }
 

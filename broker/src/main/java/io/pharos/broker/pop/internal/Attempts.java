@@ -39,6 +39,9 @@ public final class Attempts {
     private final LoneRuns loneRuns;
     private final Cache<Key, LastAttempt> lastAttempts;
 
+    /** The pop times of the last attempts of recent dead letters. */
+    private final Cache<Key, Long> deadLetters;
+
     /** When the forwarded consumers of last attempts have last popped, by id. */
     private final Cache<String, Long> poppedNanos;
 
@@ -103,6 +106,10 @@ public final class Attempts {
                 .executor(Runnable::run)
                 .maximumSize(capacity)
                 .build();
+        deadLetters = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .maximumSize(capacity)
+                .build();
         poppedNanos = Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .maximumSize(capacity)
@@ -132,6 +139,18 @@ public final class Attempts {
         if (holder.kind() == Holder.Kind.FORWARDED) {
             poppedNanos.put(holder.id(), clock.monotonicNanos());
         }
+    }
+
+    /** A message becomes a dead letter, because its last attempt has ended without an acknowledgement. */
+    void givenUp(Key key, long popTime) {
+        ended(key, popTime);
+        deadLetters.put(key, popTime);
+    }
+
+    /** Whether a message has become a dead letter after the delivery of a receipt. */
+    boolean wasGivenUp(Key key, long popTime) {
+        Long lastPopTime = deadLetters.getIfPresent(key);
+        return lastPopTime != null && popTime <= lastPopTime;
     }
 
     /** A delivery was acknowledged or given back, or its message is a dead letter. */
@@ -246,6 +265,7 @@ public final class Attempts {
     /** The mastership has ended. */
     void clear() {
         lastAttempts.invalidateAll();
+        deadLetters.invalidateAll();
         poppedNanos.invalidateAll();
         loneRuns.clear();
     }

@@ -39,6 +39,13 @@ public final class LeaseReports {
         return all;
     }
 
+    /** Whether a consumer has a message of a topic that it has neither failed nor given back. */
+    boolean isAnyHeldBy(GroupTopic key, int holder) {
+        long nowMillis = context.setup().clock().wallMillis();
+        return context.state().of(key).values().stream()
+                .anyMatch(queue -> !queue.heldBy(holder, nowMillis).isEmpty());
+    }
+
     /** Passes on the messages that a consumer has neither failed nor given back. */
     void forEachHeld(String group, int holder, BiConsumer<GroupQueue, Lease> action) {
         long nowMillis = context.setup().clock().wallMillis();

@@ -31,6 +31,10 @@ record Poll(
         return holder.connection();
     }
 
+    boolean isStateless() {
+        return holder.kind() == Holder.Kind.STATELESS;
+    }
+
     boolean isOverdue(long nowNanos) {
         return nowNanos - deadlineNanos >= 0 || !isWanted();
     }

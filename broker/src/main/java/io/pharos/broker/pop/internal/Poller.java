@@ -305,7 +305,9 @@ final class Poller implements LongPoll {
                     && all.stream().anyMatch(queue -> context.source().isUnopened(queue.topic(), queue.queueId()))) {
                 return passOn(poll, ThreadKind.DISK);
             }
-            if (poll.notifyOnly()) {
+            // An HTTP group starts at the oldest message, so it is owed the queues that it has only asked about.
+            if (poll.notifyOnly()
+                    && !(poll.isStateless() && context.state().of(key).isEmpty())) {
                 return holdIfPaused(poll) || notifyOrHold(poll, all);
             }
             mustAlign = false;
@@ -314,7 +316,7 @@ final class Poller implements LongPoll {
                 return false;
             }
         }
-        return holdIfPaused(poll) || pop(poll, thread, all);
+        return holdIfPaused(poll) || (poll.notifyOnly() ? notifyOrHold(poll, all) : pop(poll, thread, all));
     }
 
     private List<GroupQueue> queuesOf(Poll poll) {
@@ -439,6 +441,12 @@ final class Poller implements LongPoll {
         }
         if (needed != null) {
             wake();
+        }
+        if (plan.isThrottled() && poll.isStateless()) {
+            // Such a pop never waits, and its client must not conclude that the topic is empty.
+            throw new RequestFailed(
+                    PopCodes.POLLING_TIMEOUT,
+                    "group[" + key.group() + "] has used up its quota; see 'pharos quota list'");
         }
         hold(poll, plan.gate().hasWithheld() || turns.hasWithheld());
         return true;

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntBinaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -119,16 +120,27 @@ public final class PopHandlers {
                 service.pop(request, granted, consumer, allowed, () -> clientOf(request.group(), exchange));
         if (isBulk) {
             consumers.popped(request.group(), request.topic(), request.expression(), exchange);
+        } else if (kind == Holder.Kind.STATELESS) {
+            consumers.poppedByHttp(request.group(), request.topic(), request.expression(), consumer.id());
         }
         if (BulkPop.sparesLastAttemptsOf(exchange.command().ext())) {
             result = result.thenCompose(popped -> spareLastAttempts(request, popped));
         }
         unordered.popped(request, !isBulk);
-        int maxCount = maxCountFor(request.group(), kind, exchange);
+        IntBinaryOperator retryCount = retryCountFor(request, kind, exchange);
         int holder = GetPopConsumers.holderOf(consumer.id());
         return result.thenApply(popped -> popped.deliveries().isEmpty()
                 ? nothing(PopCodes.POLLING_TIMEOUT, popped)
-                : delivered(request, isBulk, holder, runs, popped, maxCount));
+                : delivered(request, isBulk, holder, runs, popped, retryCount));
+    }
+
+    /** The HTTP API shows the count as the attempt. That of a dead letter begins anew for the group that reads it. */
+    private IntBinaryOperator retryCountFor(PopMessage request, Holder.Kind kind, Exchange exchange) {
+        if (kind == Holder.Kind.STATELESS && request.topic().startsWith(Names.DEAD_LETTERS)) {
+            return (stored, retries) -> retries;
+        }
+        int maxCount = maxCountFor(request.group(), kind, exchange);
+        return (stored, retries) -> Math.max(stored, Math.min(stored + retries, maxCount));
     }
 
     /**
@@ -198,7 +210,8 @@ public final class PopHandlers {
         return guard.watch(exchange, Action.SUB, List.of(Resource.group(group), Resource.topic(topic)));
     }
 
-    private Reply delivered(PopMessage request, boolean isBulk, int holder, KeyRuns runs, Popped popped, int maxCount) {
+    private Reply delivered(
+            PopMessage request, boolean isBulk, int holder, KeyRuns runs, Popped popped, IntBinaryOperator retryCount) {
         StringBuilder starts = new StringBuilder();
         StringBuilder offsets = new StringBuilder();
         List<Popped.Delivery> all = popped.deliveries();
@@ -233,7 +246,7 @@ public final class PopHandlers {
                 isBulk ? null : starts.toString(),
                 isBulk ? null : offsets.toString());
         if (!isBulk) {
-            return found(popped, popped.body(maxCount), answer.toExt());
+            return found(popped, popped.body(retryCount), answer.toExt());
         }
         int maxRetries = service.maxRetries(request.group());
         IntStream lastAttempts =
@@ -354,6 +367,7 @@ public final class PopHandlers {
                     ? lite.all().get(0).awaitMessages(request, liteClient, exchange)
                     : service.awaitMessages(
                             request,
+                            NamedPop.isStateless(header) ? Holder.Kind.STATELESS : Holder.Kind.POLLING,
                             exchange.connection(),
                             watchRights(exchange, request.group(), request.topic()),
                             () -> clientOf(request.group(), exchange));

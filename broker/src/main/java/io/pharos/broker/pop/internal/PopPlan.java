@@ -119,6 +119,11 @@ final class PopPlan {
         return messages >= maxMessages || bytes >= MAX_BYTES;
     }
 
+    /** Whether the group's quota has held messages back. */
+    boolean isThrottled() {
+        return throttled;
+    }
+
     /** Whether the queues that were added may have messages that this plan does not deliver. */
     boolean hasLeftMessages() {
         return needed != null || remaining > 0 || throttled;
@@ -468,7 +473,7 @@ final class PopPlan {
         List<Long> offsets = List.of(lease.offset());
         PopChange.Terms terms = new PopChange.Terms(ownPopTime, nowMillis + DEAD_LETTER_LEASE_MILLIS, 0);
         String host = poll.consumer().host();
-        context.attempts().ended(new Attempts.Key(key, lease.offset()), lease.popTime());
+        context.attempts().givenUp(new Attempts.Key(key, lease.offset()), lease.popTime());
         CompletableFuture<?> unused = reserve(
                         queue, offer, new PopChange.Redeliver(key, offsets, nowMillis, false, terms))
                 .thenCompose(leased -> !leased

@@ -200,6 +200,7 @@ public final class PopService implements MasterService {
     /** Completes with whether a pop may find a message. */
     CompletableFuture<Boolean> awaitMessages(
             PopNotification request,
+            Holder.Kind kind,
             Connection consumer,
             BooleanSupplier allowed,
             Supplier<@Nullable PopClient> client) {
@@ -217,8 +218,7 @@ public final class PopService implements MasterService {
                 request.ordered(),
                 request.attemptId());
         PopClient named = client.get();
-        Holder holder =
-                named == null ? Holder.polling(consumer) : new Holder(named.id(), Holder.Kind.POLLING, consumer);
+        Holder holder = named == null ? Holder.polling(consumer) : new Holder(named.id(), kind, consumer);
         return poll(pop, 0, PopFilter.ALL, true, holder, allowed, client).thenApply(found -> found.remaining() > 0);
     }
 

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntBinaryOperator;
 
 /**
  * The result of a pop or peek. The records are views of the commit log until {@link #release} is called.
@@ -47,6 +48,10 @@ record Popped(long popTime, List<Delivery> deliveries, long remaining, List<Read
         Delivery(GroupQueue queue, MessageRecord record, int retries) {
             this(queue, record, retries, -1);
         }
+
+        private int count(IntBinaryOperator rule) {
+            return rule.applyAsInt(record.reconsumeTimes(), retries);
+        }
     }
 
     /** The positions of the messages of each run. */
@@ -74,26 +79,27 @@ record Popped(long popTime, List<Delivery> deliveries, long remaining, List<Read
 
     /** The records of the response. Neighbors in the log share a buffer if possible, so that large runs are not copied. */
     List<ByteBuffer> body() {
-        return body(Integer.MAX_VALUE);
+        return body(Integer::sum);
     }
 
-    /** The same for a consumer to which pop's retries must not raise a record's count above a limit. */
-    List<ByteBuffer> body(int maxCount) {
+    /** The same with a rule that gives each record's retry count, from the stored one and from pop's retries. */
+    List<ByteBuffer> body(IntBinaryOperator retryCount) {
         List<ByteBuffer> parts = new ArrayList<>();
         boolean deliversAllAsStored = isInReadOrder
                 && reads.stream().mapToInt(ReadResult::messages).sum() == deliveries.size()
-                && deliveries.stream().allMatch(delivery -> delivery.retries == 0);
+                && deliveries.stream()
+                        .allMatch(delivery -> delivery.count(retryCount) == delivery.record.reconsumeTimes());
         if (deliversAllAsStored) {
             reads.forEach(read -> parts.addAll(read.buffers()));
             return parts;
         }
         for (Delivery delivery : deliveries) {
             MessageRecord record = delivery.record;
-            if (delivery.retries == 0) {
+            int count = delivery.count(retryCount);
+            if (count == record.reconsumeTimes()) {
                 parts.add(record.bytes());
             } else {
-                int count = Math.min(record.reconsumeTimes() + delivery.retries, maxCount);
-                parts.addAll(Records.withReconsumeTimes(record, Math.max(record.reconsumeTimes(), count)));
+                parts.addAll(Records.withReconsumeTimes(record, count));
             }
         }
         return parts;

@@ -93,12 +93,15 @@ final class Receipts {
                 context.setup().clock().wallMillis());
     }
 
-    private static @Nullable Lease heldLease(
+    private @Nullable Lease heldLease(
             GroupQueue key, @Nullable PopQueue queue, long offset, long popTime, long nowMillis) {
         if (queue == null || offset < 0 || queue.isUndelivered(offset)) {
             throw invalidReceipt(key, offset, "the message was not delivered, or the group's offset was reset");
         }
         Lease lease = queue.lease(offset);
+        if (lease == null && context.attempts().wasGivenUp(new Attempts.Key(key, offset), popTime)) {
+            throw invalidReceipt(key, offset, "the message has become a dead letter");
+        }
         if (lease != null && lease.popTime() != popTime) {
             throw invalidReceipt(key, offset, "the message was delivered again");
         }

@@ -202,7 +202,7 @@ class AttemptsTest {
 
         var request = new PopNotification(PopWorld.GROUP, PopWorld.TOPIC, -1, 20_000, 0, false, null);
         CompletableFuture<Boolean> notified =
-                world.service.awaitMessages(request, next.connection(), () -> true, () -> null);
+                world.service.awaitMessages(request, Holder.Kind.POLLING, next.connection(), () -> true, () -> null);
         world.settle();
         assertThat(notified).isNotDone();
         world.pass(1);

@@ -175,6 +175,7 @@ class KeyedPopTest {
         Popped first = pop(32);
         CompletableFuture<Boolean> notified = world.service.awaitMessages(
                 new PopNotification(GROUP, TOPIC, -1, 5_000, 0, false, null),
+                Holder.Kind.POLLING,
                 new FakeConnection(1, world.clock),
                 () -> true,
                 () -> null);

@@ -8,7 +8,9 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Responses: 0 with a JSON array of {@link Queue}s, and a {@link #header}.
  *
  * <p>The lag is the sum of {@code unconsumed} in the state {@code OWED}. The field {@code hasPopConsumers} is true
- * while a connection that has sent a bulk pop for the group is open.
+ * while a connection that has sent a bulk pop for the group is open, or a client of the HTTP API reads for it.
  *
  * @param topic the topic to report even if the group does not consume it; null for those that it consumes, and its retry topics
  */
@@ -25,7 +27,11 @@ public record GetGroupLag(
         @Field("consumerGroup") String group, @Nullable String topic) implements HeaderRequest {
     public static final RequestSpec<GetGroupLag> SPEC = HeaderMapper.spec(31_250, "GET_GROUP_LAG", GetGroupLag.class);
 
+    /** A client of the HTTP API counts as running for so long after a pop. A receive that waits pops every 20 s. */
+    public static final Duration HTTP_IDLE_TIME = Duration.ofSeconds(30);
+
     private static final String POP_CONSUMERS = "hasPopConsumers";
+    private static final String LAST_HTTP_POP = "lastHttpPop";
     private static final String POPPED_LAST = "poppedLast";
     private static final String AGE = "ageMillis";
 
@@ -61,10 +67,12 @@ public record GetGroupLag(
     }
 
     /** The header of a response. It reports whether pop consumers that are not members are connected. */
-    public static ExtFields header(boolean hasPopConsumers, long ageMillis, boolean poppedLast) {
+    public static ExtFields header(
+            boolean hasPopConsumers, OptionalLong lastHttpPopMillis, long ageMillis, boolean poppedLast) {
         return ExtFields.builder()
                 .put(POPPED_LAST, poppedLast ? "true" : null)
                 .put(POP_CONSUMERS, hasPopConsumers)
+                .put(LAST_HTTP_POP, lastHttpPopMillis.isEmpty() ? null : Long.toString(lastHttpPopMillis.getAsLong()))
                 .put(AGE, ageMillis < 0 ? null : Long.toString(ageMillis))
                 .build();
     }
@@ -77,6 +85,11 @@ public record GetGroupLag(
     /** Reads a {@link #header}; false for any other response. */
     public static boolean hasPopConsumers(ExtFields response) {
         return Boolean.parseBoolean(response.get(POP_CONSUMERS));
+    }
+
+    /** When a running client of the HTTP API has last popped, by the broker's clock; null if none runs. */
+    public static @Nullable Long lastHttpPopMillis(ExtFields response) {
+        return new FieldReader(SPEC.name(), response).optionalNumber(LAST_HTTP_POP, 0, Long.MAX_VALUE);
     }
 
     /** Whether the group has last read the request's topic by pop; false before Pharos 1.4. */

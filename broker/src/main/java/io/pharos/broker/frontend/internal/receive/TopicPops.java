@@ -46,6 +46,8 @@ public record TopicPops(
         @Nullable ConsumedTopics broadcast)
         implements TopicWatch.Notifier {
 
+    private static final String NO_MESSAGE = "NO_MESSAGE_IN_QUEUE";
+
     /** Messages can be given back only if their response is read, also after their receive has gone on without it. */
     private static final long LATE_RESPONSE_MILLIS = 30_000;
 
@@ -207,7 +209,17 @@ public record TopicPops(
 
     /** The failure of a receive that has found no message. */
     public static RequestFailed empty() {
-        return new RequestFailed(PopCodes.POLLING_TIMEOUT, "NO_MESSAGE_IN_QUEUE");
+        return new RequestFailed(PopCodes.POLLING_TIMEOUT, NO_MESSAGE);
+    }
+
+    /** Describes the quota that has held back the messages of an empty pop or receive; null if none has. */
+    public static @Nullable String quotaIn(@Nullable Throwable failure) {
+        return failure != null
+                        && Failures.causeOf(failure) instanceof RequestFailed empty
+                        && isEmpty(empty)
+                        && !empty.remark().equals(NO_MESSAGE)
+                ? empty.remark()
+                : null;
     }
 
     /** Whether a pop or a receive has found no message. */

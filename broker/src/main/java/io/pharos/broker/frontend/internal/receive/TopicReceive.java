@@ -196,9 +196,15 @@ final class TopicReceive {
         if (found != null) {
             watch.popped(source, true, (int)
                     Math.min(MAX_WAKE_UPS, found.remaining() / pops.terms().maxMessages()));
+            if (pops.caller().isStateless()) {
+                // It sends no heartbeats, so the others would not know that they owe its group their messages.
+                watch.takeUnasked().forEach(brokerName -> {
+                    CompletableFuture<?> unused = pops.await(brokerName, 0);
+                });
+            }
             result.complete(found);
         } else if (failure == null || TopicPops.isEmpty(failure)) {
-            lastEmpty = failure;
+            lastEmpty = TopicPops.quotaIn(lastEmpty) == null ? failure : lastEmpty;
             watch.popped(source, false, 0);
             pop(null);
         } else if (Failures.isDenial(failure)) {

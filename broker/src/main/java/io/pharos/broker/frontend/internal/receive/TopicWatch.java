@@ -52,6 +52,7 @@ final class TopicWatch {
         final String brokerName;
         private final String address;
         private boolean mayHaveMessages = true;
+        private boolean wasAsked;
         private boolean watched;
         private boolean scheduled;
         private @Nullable CompletableFuture<Boolean> notification;
@@ -174,6 +175,7 @@ final class TopicWatch {
     /** The others are watched too, because a receive that always finds messages here would never wait for them. */
     private void begin(Source source, Notifier client, List<Runnable> actions) {
         notifier = client;
+        source.wasAsked = true;
         source.poppedNanos = clock.monotonicNanos();
         if (source.openPops++ == 0) {
             source.respondedNanos = source.poppedNanos;
@@ -183,6 +185,18 @@ final class TopicWatch {
                 watch(other, actions);
             }
         }
+    }
+
+    /** The broker groups that this watch has never asked, which count as asked from now on. */
+    synchronized List<String> takeUnasked() {
+        List<String> names = new ArrayList<>(0);
+        for (Source source : sources.values()) {
+            if (!source.wasAsked) {
+                source.wasAsked = true;
+                names.add(source.brokerName);
+            }
+        }
+        return names;
     }
 
     /** {@code furtherReceives} is how many other receives the rest of the broker's messages would fill. */

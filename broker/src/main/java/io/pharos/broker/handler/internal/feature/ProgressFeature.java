@@ -184,6 +184,7 @@ public final class ProgressFeature implements Feature {
         return Reply.ok(
                 GetGroupLag.header(
                         hasPopConsumers,
+                        pops.orElse(LagFacts.Pops.NONE).lastHttpPopMillis(request.group()),
                         offsetsFeature.ages(clock).oldestMillis(all),
                         topic != null && pops.orElse(LagFacts.Pops.NONE).poppedLast(request.group(), topic)),
                 GetGroupLag.encode(all));

@@ -78,6 +78,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -112,7 +113,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     private final PopService service;
     private final RequestModes modes;
     private final PopHandlers handlers;
-    private final PopConsumers consumers = new PopConsumers();
+    private final PopConsumers consumers;
     private final UnorderedReads unordered;
     private final PopModes popModes;
     private final RetryRoutes retryRoutes;
@@ -173,6 +174,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
                         pull.filters(),
                         limits,
                         context.logLimiter()));
+        consumers = new PopConsumers(context.clock(), service.reports());
         unordered = new UnorderedReads(topics::find, this::settingsOf, context.clock(), context.logLimiter());
         handlers = new PopHandlers(service, statistics, context.guard(), lite, consumers, unordered, popModes);
         retryRoutes = new RetryRoutes(topics, groups, threads.creating, context.clock());
@@ -437,6 +439,11 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     @Override
     public boolean hasConsumers(String group) {
         return consumers.hasOpen(group);
+    }
+
+    @Override
+    public OptionalLong lastHttpPopMillis(String group) {
+        return consumers.lastHttpPopMillis(group);
     }
 
     /** Whether an online member pulls a topic. */
