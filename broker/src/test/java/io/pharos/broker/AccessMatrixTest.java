@@ -48,6 +48,7 @@ import io.pharos.protocol.internal.access.Acl;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.AuthorizeChange;
+import io.pharos.protocol.internal.access.ForwardBatch;
 import io.pharos.protocol.internal.access.ForwardRequest;
 import io.pharos.protocol.internal.access.GetAcl;
 import io.pharos.protocol.internal.access.PutAcl;
@@ -406,6 +407,7 @@ class AccessMatrixTest {
                 new DeleteQuota(QuotaSubject.user("vault"), Set.of()),
                 relay,
                 new ForwardRequest(relay),
+                new ForwardBatch(List.of(new ForwardBatch.Entry(-1, relay))),
                 new AuthorizeChange(null, relay));
     }
 }

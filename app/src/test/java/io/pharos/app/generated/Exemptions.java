@@ -82,7 +82,7 @@ final class Exemptions {
                     """),
             entry(
                     "gRPC routes, and calls that one broker forwards to another",
-                    "GRPC_ROUTE_CALL GRPC_PRODUCER_CALL GRPC_CONSUMER_CALL FORWARD_REQUEST"),
+                    "GRPC_ROUTE_CALL GRPC_PRODUCER_CALL GRPC_CONSUMER_CALL FORWARD_REQUEST FORWARD_BATCH"),
             entry(
                     "Who pops, and a drain's moves of gRPC clients and of pop retries",
                     "GET_POP_CONSUMERS GET_BLOCKED_KEYS LIST_POP_RETRIES LIST_GRPC_CLIENTS RECONNECT_GRPC_CLIENTS"),

@@ -15,6 +15,7 @@ import io.pharos.protocol.internal.access.AddUser;
 import io.pharos.protocol.internal.access.AuthorizeChange;
 import io.pharos.protocol.internal.access.CheckAccess;
 import io.pharos.protocol.internal.access.DeleteAcl;
+import io.pharos.protocol.internal.access.ForwardBatch;
 import io.pharos.protocol.internal.access.ForwardRequest;
 import io.pharos.protocol.internal.access.GetAcl;
 import io.pharos.protocol.internal.access.ListAcls;
@@ -271,6 +272,7 @@ public final class BrokerRequests {
             ListDenials.SPEC,
             AuthorizeChange.SPEC,
             ForwardRequest.SPEC,
+            ForwardBatch.SPEC,
             GetRegion.SPEC,
             GetMirrorStatus.SPEC,
             SwitchRegion.SPEC,

@@ -20,6 +20,7 @@ import io.pharos.server.ServerMetrics;
 import io.pharos.server.config.ServerKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,21 @@ public interface BrokerCore {
      * @throws io.pharos.protocol.frame.RequestFailed if this broker denies it already
      */
     CompletableFuture<Command> forward(VerifiedConnection client, String address, Request request, Duration timeout);
+
+    /**
+     * One of several requests.
+     *
+     * @param after the index of an earlier one that must have succeeded first; -1 for none
+     */
+    record Call(Request request, int after) {}
+
+    /**
+     * Forwards several requests in one call. Completes with their responses, from the first. A request that has none was not served.
+     *
+     * @see io.pharos.protocol.internal.access.ForwardBatch
+     */
+    CompletableFuture<List<Optional<Reply>>> forward(
+            VerifiedConnection client, String address, List<Call> calls, Duration timeout);
 
     /** Whether a client may send to a topic, and so may see its half messages. */
     boolean mayPublish(VerifiedConnection client, String topic);

@@ -8,6 +8,7 @@ import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.json.Json;
 import java.io.DataInput;
 import java.io.DataInputStream;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -36,25 +37,37 @@ public record RelayRequest(long replica, String peer, List<String> certificateNa
 
     @Override
     public ByteBuffer body() {
-        return ByteBuffer.wrap(Wire.encode(this, (self, out) -> {
-            out.writeLong(replica);
-            out.writeUTF(peer);
-            Wire.writeList(certificateNames, out, (name, to) -> to.writeUTF(name));
-            out.writeInt(command.code());
-            out.writeUTF(command.language().name());
-            out.writeInt(command.version());
-            out.writeInt(command.flags());
-            List<Map.Entry<String, String>> fields = new ArrayList<>();
-            command.ext().forEach((name, value) -> fields.add(Map.entry(name, value)));
-            Wire.writeList(fields, out, (field, to) -> {
-                to.writeUTF(field.getKey());
-                Wire.writeBytes(field.getValue().getBytes(StandardCharsets.UTF_8), to);
-            });
-            Wire.writeBytes(Json.bytes(command.body()), out);
-        }));
+        return ByteBuffer.wrap(Wire.encode(this, RelayRequest::write));
     }
 
-    private static RelayRequest read(DataInputStream in) throws IOException {
+    public void write(DataOutput out) throws IOException {
+        out.writeLong(replica);
+        out.writeUTF(peer);
+        Wire.writeList(certificateNames, out, (name, to) -> to.writeUTF(name));
+        out.writeInt(command.code());
+        out.writeUTF(command.language().name());
+        out.writeInt(command.version());
+        out.writeInt(command.flags());
+        writeFields(command.ext(), out);
+        Wire.writeBytes(Json.bytes(command.body()), out);
+    }
+
+    public static void writeFields(ExtFields ext, DataOutput out) throws IOException {
+        List<Map.Entry<String, String>> fields = new ArrayList<>();
+        ext.forEach((name, value) -> fields.add(Map.entry(name, value)));
+        Wire.writeList(fields, out, (field, to) -> {
+            to.writeUTF(field.getKey());
+            Wire.writeBytes(field.getValue().getBytes(StandardCharsets.UTF_8), to);
+        });
+    }
+
+    public static ExtFields readFields(DataInputStream in) throws IOException {
+        ExtFields.Builder ext = ExtFields.builder();
+        Wire.readList(in, from -> ext.put(from.readUTF(), new String(Wire.readBytes(from), StandardCharsets.UTF_8)));
+        return ext.build();
+    }
+
+    public static RelayRequest read(DataInputStream in) throws IOException {
         long replica = in.readLong();
         String peer = in.readUTF();
         List<String> names = Wire.readList(in, DataInput::readUTF);
@@ -62,10 +75,8 @@ public record RelayRequest(long replica, String peer, List<String> certificateNa
         Language language = Language.valueOf(in.readUTF());
         int version = in.readInt();
         int flags = in.readInt();
-        ExtFields.Builder ext = ExtFields.builder();
-        Wire.readList(in, from -> ext.put(from.readUTF(), new String(Wire.readBytes(from), StandardCharsets.UTF_8)));
+        ExtFields ext = readFields(in);
         ByteBuffer body = ByteBuffer.wrap(Wire.readBytes(in));
-        return new RelayRequest(
-                replica, peer, names, new Command(code, language, version, 0, flags, null, ext.build(), body));
+        return new RelayRequest(replica, peer, names, new Command(code, language, version, 0, flags, null, ext, body));
     }
 }

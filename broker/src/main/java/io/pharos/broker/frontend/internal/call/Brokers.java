@@ -20,9 +20,11 @@ import io.pharos.protocol.route.TopicRoute;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 
 /** Sends a client's request to this broker in process, or forwards it to the master of another broker group. Thread-safe. */
 public final class Brokers {
@@ -98,22 +100,40 @@ public final class Brokers {
      */
     public CompletableFuture<Reply> call(
             FrontEndCaller caller, String brokerName, String topic, Request request, Duration wait) {
-
-        if (brokerName.equals(ownName) && !isFixedSlave()) {
+        if (isLocal(brokerName)) {
             return local(caller, request, Language.OTHER);
         }
+        return atMaster(
+                        brokerName,
+                        topic,
+                        address -> core.forward(caller, address, request, wait.plus(FORWARD_TIMEOUT)))
+                .thenApply(response ->
+                        checked(new Reply(response.code(), response.remark(), response.ext(), response.body())));
+    }
+
+    /** Serves several requests in one call if that saves calls. See {@link BrokerCore#forward(VerifiedConnection, String, List, Duration)}. */
+    CompletableFuture<List<Optional<Reply>>> callTogether(
+            FrontEndCaller caller, String brokerName, String topic, List<BrokerCore.Call> calls) {
+        return calls.size() == 1 || isLocal(brokerName)
+                ? CompletableFuture.completedFuture(List.of())
+                : atMaster(brokerName, topic, address -> core.forward(caller, address, calls, FORWARD_TIMEOUT));
+    }
+
+    private boolean isLocal(String brokerName) {
+        return brokerName.equals(ownName) && !isFixedSlave();
+    }
+
+    private <T> CompletableFuture<T> atMaster(
+            String brokerName, String topic, Function<String, CompletableFuture<T>> call) {
         return core.cluster()
                 .usableRoute(topic, route -> masterOf(route, brokerName).isPresent())
-                .thenCompose(route ->
-                        core.forward(caller, masterOf(route, brokerName, topic), request, wait.plus(FORWARD_TIMEOUT)))
+                .thenCompose(route -> call.apply(masterOf(route, brokerName, topic)))
                 .whenComplete((response, failure) -> {
                     if (failure != null && Failures.causeOf(failure) instanceof IOException) {
                         // The client's next attempt then finds a new master.
                         CompletableFuture<?> unused = core.cluster().route(topic);
                     }
-                })
-                .thenApply(response ->
-                        checked(new Reply(response.code(), response.remark(), response.ext(), response.body())));
+                });
     }
 
     /** A route that is about a second old, and that waits only briefly for a name server. */
@@ -147,7 +167,7 @@ public final class Brokers {
                 .thenApply(reply -> handle.uniqueKey());
     }
 
-    private static Reply checked(Reply reply) {
+    static Reply checked(Reply reply) {
         if (reply.code() != ResponseCode.SUCCESS) {
             throw RefusalCause.refusalIn(reply);
         }

@@ -44,6 +44,7 @@ import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
+import io.pharos.protocol.internal.access.ForwardBatch;
 import io.pharos.protocol.internal.access.ForwardRequest;
 import io.pharos.protocol.internal.grpc.ListGrpcClients;
 import io.pharos.protocol.internal.grpc.ReconnectGrpcClients;
@@ -63,8 +64,10 @@ import io.pharos.server.AccessSetup;
 import io.pharos.server.RemotingSetup;
 import io.pharos.server.ServerMetrics;
 import io.pharos.server.access.Plane;
+import io.pharos.server.config.ServerKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -141,7 +144,11 @@ public final class FrontEndFeature implements Feature, BrokerCore {
                         "The HTTP API and its receipts",
                         "There is none, so its clients fail for this group. Their groups and offsets stay.")
                 .statedIf(() -> config.get().get(BrokerKeys.HTTP_SERVER_PORT) >= 0));
-        broker.requests(replica(ForwardRequest.SPEC, Action.UPDATE))
+        broker.requests(replica(ForwardRequest.SPEC, Action.UPDATE), replica(ForwardBatch.SPEC, Action.UPDATE))
+                .onEventLoop(
+                        ForwardBatch.SPEC,
+                        (batch, exchange) -> forwarding.serve(
+                                batch, exchange, broker.dispatcher().get()))
                 .onEventLoop(
                         ForwardRequest.SPEC,
                         (request, exchange) -> forwarding.serve(
@@ -248,6 +255,14 @@ public final class FrontEndFeature implements Feature, BrokerCore {
             VerifiedConnection client, String address, Request request, Duration timeout) {
         rights.checkForwarded(client, decoded(Networks.withoutFields(request)));
         return forwarding.call(client, address, request, timeout);
+    }
+
+    @Override
+    public CompletableFuture<List<Optional<Reply>>> forward(
+            VerifiedConnection client, String address, List<Call> calls, Duration timeout) {
+        calls.forEach(call -> rights.checkForwarded(client, decoded(Networks.withoutFields(call.request()))));
+        // The other broker probably has the same limit.
+        return forwarding.call(client, address, calls, config().get(ServerKeys.FRAME_LIMIT) / 2, timeout);
     }
 
     @Override

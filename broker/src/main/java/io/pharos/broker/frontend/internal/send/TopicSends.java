@@ -2,12 +2,14 @@ package io.pharos.broker.frontend.internal.send;
 
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.call.CallBatch;
 import io.pharos.broker.frontend.internal.call.Failures;
 import io.pharos.broker.frontend.internal.call.FrontEndCaller;
 import io.pharos.broker.frontend.internal.call.Traces;
 import io.pharos.broker.frontend.internal.message.PreparedMessage;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
@@ -16,9 +18,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of a call, each on the broker group that its {@link SendTargets} choose. Thread-safe. */
@@ -62,13 +64,25 @@ public final class TopicSends {
                         : sendAll(messages, caller, candidates, check));
     }
 
+    /** A message with its queue. {@code keyed} is null if it has no ordering key. */
+    private record Placed(PreparedMessage message, MessageQueue queue, SendTargets.@Nullable Keyed keyed) {
+        Request toRequest() {
+            Request send = message.toRequest(queue.queueId());
+            return keyed == null ? send : new KeyedSend(send, keyed.slots().version(), keyed.byJumpHash());
+        }
+    }
+
+    private Placed place(PreparedMessage message, SendTargets.Candidates candidates) {
+        String key = message.orderingKey();
+        SendTargets.Keyed keyed = key == null ? null : targets.ofKey(key, message, candidates);
+        return new Placed(message, keyed == null ? targets.of(message, candidates) : keyed.queue(), keyed);
+    }
+
     /** The usual call, which needs no chain of futures. */
     private CompletableFuture<SendResult> sendOne(
             PreparedMessage message, FrontEndCaller caller, SendTargets.Candidates candidates) {
-        String key = message.orderingKey();
-        return key == null
-                ? storeAnywhere(message, targets.of(message, candidates), caller, candidates)
-                : storeKeyed(message, targets.ofKey(key, message, candidates), caller, candidates, MAX_MOVED_ATTEMPTS);
+        Placed placed = place(message, candidates);
+        return store(placed, caller).thenCompose(first -> repeatIfNeeded(placed, first, caller, candidates));
     }
 
     private CompletableFuture<List<SendResult>> sendAll(
@@ -76,39 +90,52 @@ public final class TopicSends {
             FrontEndCaller caller,
             SendTargets.Candidates candidates,
             Consumer<List<MessageQueue>> check) {
-        List<MessageQueue> queues = messages.stream()
-                .map(message -> {
-                    String key = message.orderingKey();
-                    return key == null
-                            ? targets.of(message, candidates)
-                            : targets.ofKey(key, message, candidates).queue();
-                })
-                .toList();
-        check.accept(queues);
+        List<Placed> all = placeAll(messages, candidates);
+        check.accept(all.stream().map(Placed::queue).toList());
+        CallBatch batch = new CallBatch(brokers, caller, candidates.topic());
         List<CompletableFuture<SendResult>> results = new ArrayList<>(messages.size());
         Map<String, CompletableFuture<SendResult>> lastOfKey = new HashMap<>();
-        for (int i = 0; i < messages.size(); i++) {
-            PreparedMessage message = messages.get(i);
-            String key = message.orderingKey();
-            CompletableFuture<SendResult> result = key == null
-                    ? storeAnywhere(message, queues.get(i), caller, candidates)
-                    : storeAfter(lastOfKey.get(key), message, caller, candidates);
+        for (Placed placed : all) {
+            String key = placed.message.orderingKey();
+            CompletableFuture<SendResult> previous = key == null ? null : lastOfKey.get(key);
+            CompletableFuture<SendResult> result = resultOf(
+                            placed, caller, () -> batch.add(placed.queue.brokerName(), placed.toRequest(), key))
+                    .thenCompose(first -> previous != null && isSkipped(first)
+                            ? storeAfter(previous, placed.message, caller, candidates)
+                            : repeatIfNeeded(placed, first, caller, candidates));
             lastOfKey.put(key, result);
             results.add(result);
         }
+        batch.send();
         return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> results.stream().map(CompletableFuture::join).toList());
+                .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** The messages of a key get one queue, even if the topic's slots change meanwhile. */
+    private List<Placed> placeAll(List<PreparedMessage> messages, SendTargets.Candidates candidates) {
+        Map<String, Placed> firstOfKey = new HashMap<>();
+        List<Placed> all = new ArrayList<>(messages.size());
+        for (PreparedMessage message : messages) {
+            String key = message.orderingKey();
+            Placed first = key == null
+                    ? place(message, candidates)
+                    : firstOfKey.computeIfAbsent(key, same -> place(message, candidates));
+            all.add(new Placed(message, first.queue, first.keyed));
+        }
+        return all;
+    }
+
+    private static boolean isSkipped(SendResult result) {
+        Throwable failure = result.failure();
+        return failure != null && Failures.causeOf(failure) instanceof CallBatch.Skipped;
     }
 
     /** A message must not overtake the previous one of its key. If that has failed, the client will send it again. */
     private CompletableFuture<SendResult> storeAfter(
-            @Nullable CompletableFuture<SendResult> previous,
+            CompletableFuture<SendResult> previous,
             PreparedMessage message,
             FrontEndCaller caller,
             SendTargets.Candidates candidates) {
-        if (previous == null) {
-            return placeAndStore(message, caller, candidates, MAX_MOVED_ATTEMPTS);
-        }
         return previous.thenCompose(earlier -> {
             Throwable failure = earlier.failure();
             return failure == null
@@ -117,17 +144,23 @@ public final class TopicSends {
         });
     }
 
+    private CompletableFuture<SendResult> repeatIfNeeded(
+            Placed placed, SendResult first, FrontEndCaller caller, SendTargets.Candidates candidates) {
+        return placed.keyed == null
+                ? storeElsewhere(placed, first, caller, candidates)
+                : followKey(first, caller, candidates, MAX_MOVED_ATTEMPTS);
+    }
+
     /** Tries a second broker if the first is read-only or down, and the route does not show it yet. Not every client retries. */
-    private CompletableFuture<SendResult> storeAnywhere(
-            PreparedMessage message, MessageQueue target, FrontEndCaller caller, SendTargets.Candidates candidates) {
-        return store(message, message.toRequest(target.queueId()), target, caller)
-                .thenCompose(first -> !mayGoElsewhere(first, caller)
-                        ? CompletableFuture.completedFuture(first)
-                        : targets.other(target, candidates)
-                                .thenCompose(other -> other.map(queue -> store(
-                                                        message, message.toRequest(queue.queueId()), queue, caller)
-                                                .thenApply(second -> second.after(first)))
-                                        .orElseGet(() -> CompletableFuture.completedFuture(first))));
+    private CompletableFuture<SendResult> storeElsewhere(
+            Placed placed, SendResult first, FrontEndCaller caller, SendTargets.Candidates candidates) {
+        if (!mayGoElsewhere(first, caller)) {
+            return CompletableFuture.completedFuture(first);
+        }
+        return targets.other(placed.queue, candidates)
+                .thenCompose(other -> other.map(queue -> store(new Placed(placed.message, queue, null), caller)
+                                .thenApply(second -> second.after(first)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(first)));
     }
 
     /** A client that has given up repeats the message itself. */
@@ -142,59 +175,56 @@ public final class TopicSends {
 
     private CompletableFuture<SendResult> placeAndStore(
             PreparedMessage message, FrontEndCaller caller, SendTargets.Candidates candidates, int attemptsLeft) {
-        SendTargets.Keyed keyed;
+        Placed placed;
         try {
-            keyed = targets.ofKey(Objects.requireNonNull(message.orderingKey()), message, candidates);
+            placed = place(message, candidates);
         } catch (RequestFailed noQueue) {
             return CompletableFuture.completedFuture(SendResult.notSent(message, "", noQueue));
         }
-        return storeKeyed(message, keyed, caller, candidates, attemptsLeft);
+        return store(placed, caller).thenCompose(result -> followKey(result, caller, candidates, attemptsLeft));
     }
 
     /** Follows a key that moves, so that the producer does not notice. */
-    private CompletableFuture<SendResult> storeKeyed(
-            PreparedMessage message,
-            SendTargets.Keyed keyed,
-            FrontEndCaller caller,
-            SendTargets.Candidates candidates,
-            int attemptsLeft) {
-        MessageQueue target = keyed.queue();
-        Request request =
-                new KeyedSend(message.toRequest(target.queueId()), keyed.slots().version(), keyed.byJumpHash());
-        return store(message, request, target, caller).thenCompose(result -> {
-            Throwable failure = result.failure();
-            if (failure == null
-                    || !(Failures.causeOf(failure) instanceof RequestFailed refusal)
-                    || refusal.code() != KeyedSend.KEY_MOVED) {
-                return CompletableFuture.completedFuture(result);
-            }
-            targets.follow(target.topic(), refusal.remark());
-            if (attemptsLeft == 0 || !caller.isOpen()) {
-                RequestFailed moving = new RequestFailed(
-                        ResponseCode.SERVICE_NOT_AVAILABLE,
-                        "the keys of topic[" + target.topic() + "] are moving; try again, and see 'pharos doctor'");
-                return CompletableFuture.completedFuture(SendResult.notSent(message, target.brokerName(), moving));
-            }
-            CompletableFuture<Void> paused = new CompletableFuture<>();
-            var unused = core.timer().schedule(KeyedSend.RETRY_PAUSE, () -> paused.complete(null));
-            return paused.thenCompose(done -> placeAndStore(message, caller, candidates, attemptsLeft - 1));
-        });
+    private CompletableFuture<SendResult> followKey(
+            SendResult result, FrontEndCaller caller, SendTargets.Candidates candidates, int attemptsLeft) {
+        Throwable failure = result.failure();
+        if (failure == null
+                || !(Failures.causeOf(failure) instanceof RequestFailed refusal)
+                || refusal.code() != KeyedSend.KEY_MOVED) {
+            return CompletableFuture.completedFuture(result);
+        }
+        targets.follow(candidates.topic(), refusal.remark());
+        if (attemptsLeft == 0 || !caller.isOpen()) {
+            RequestFailed moving = new RequestFailed(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "the keys of topic[" + candidates.topic() + "] are moving; try again, and see 'pharos doctor'");
+            return CompletableFuture.completedFuture(SendResult.notSent(result.message(), result.brokerName(), moving));
+        }
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        var unused = core.timer().schedule(KeyedSend.RETRY_PAUSE, () -> paused.complete(null));
+        return paused.thenCompose(done -> placeAndStore(result.message(), caller, candidates, attemptsLeft - 1));
     }
 
-    private CompletableFuture<SendResult> store(
-            PreparedMessage message, Request request, MessageQueue target, FrontEndCaller caller) {
+    private CompletableFuture<SendResult> store(Placed placed, FrontEndCaller caller) {
+        MessageQueue queue = placed.queue;
+        return resultOf(
+                placed, caller, () -> brokers.call(caller, queue.brokerName(), queue.topic(), placed.toRequest()));
+    }
+
+    private CompletableFuture<SendResult> resultOf(
+            Placed placed, FrontEndCaller caller, Supplier<CompletableFuture<Reply>> send) {
         long beganMillis = core.clock().wallMillis();
-        String brokerName = target.brokerName();
-        return brokers.call(caller, brokerName, target.topic(), request).handle((reply, failure) -> {
+        String brokerName = placed.queue.brokerName();
+        return send.get().handle((reply, failure) -> {
             if (reply == null) {
                 if (Failures.isOutage(failure)) {
                     targets.unreachable(brokerName);
                 }
-                return SendResult.failed(message, brokerName, failure);
+                return SendResult.failed(placed.message, brokerName, failure);
             }
             SendMessage.Answer stored = SendMessage.Answer.from(reply.ext());
-            traces.sent(caller, message, stored, beganMillis);
-            return new SendResult(message, brokerName, stored, null, true);
+            traces.sent(caller, placed.message, stored, beganMillis);
+            return new SendResult(placed.message, brokerName, stored, null, true);
         });
     }
 }
