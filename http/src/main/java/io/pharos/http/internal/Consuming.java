@@ -3,6 +3,7 @@ package io.pharos.http.internal;
 import io.pharos.broker.frontend.internal.BrokerCore;
 import io.pharos.broker.frontend.internal.DeadLettering;
 import io.pharos.broker.frontend.internal.call.Brokers;
+import io.pharos.broker.frontend.internal.call.CallBatch;
 import io.pharos.broker.frontend.internal.call.Handles;
 import io.pharos.broker.frontend.internal.call.Traces;
 import io.pharos.broker.frontend.internal.receive.Delivery;
@@ -70,7 +71,7 @@ final class Consuming {
         return receives.receive(pops, options)
                 .thenCompose(found -> deliver(new Delivery(pops, found, receipt -> {}), memory))
                 .exceptionallyCompose(failure -> TopicPops.isEmpty(failure)
-                        ? CompletableFuture.completedFuture(new ReceivedMessages(memory).finish())
+                        ? CompletableFuture.completedFuture(ReceivedMessages.none(TopicPops.quotaIn(failure)))
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -109,29 +110,34 @@ final class Consuming {
     }
 
     /** The results of the failures follow those of the receipts. */
-    CompletableFuture<Response> ack(Target target, ByteBuffer body, HttpCaller caller) {
+    CompletableFuture<Response> ack(Target target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
         Requests.Ack request = Requests.ack(body);
         request.requireOneOutcomeEach();
+        int acks = request.receipts.size();
+        memory.requireEntries(acks + request.failures.size(), body.remaining());
+        CallBatch batch = new CallBatch(brokers, caller, target.topic());
         List<CompletableFuture<Response.Result>> results = new ArrayList<>();
         for (String receipt : request.receipts) {
             results.add(resultOf(
                     target,
                     receipt,
-                    text -> call(caller, text.receipt(), text.receipt().ack())
+                    text -> batch.add(
+                                    text.receipt().brokerName(), text.receipt().ack(), null)
                             .thenRun(() -> traces.processed(caller, text.receipt(), text.messageId(), true))));
         }
         for (Requests.Failure failure : request.failures) {
             results.add(resultOf(
                     target,
                     failure.receipt,
-                    text -> fail(text, failure, caller)
+                    text -> fail(text, failure, caller, batch)
                             .thenRun(() -> traces.processed(caller, text.receipt(), text.messageId(), false))));
         }
-        int acks = request.receipts.size();
+        batch.send();
         return respond(results, i -> i < acks ? "receipts[" + i + "]" : "failures[" + (i - acks) + "]");
     }
 
-    private CompletableFuture<Reply> fail(ReceiptText text, Requests.Failure failure, HttpCaller caller) {
+    private CompletableFuture<Reply> fail(
+            ReceiptText text, Requests.Failure failure, HttpCaller caller, CallBatch batch) {
         Handles.Receipt receipt = text.receipt();
         Supplier<CompletableFuture<Reply>> giveUp = () -> DeadLettering.giveUp(
                 receipt.ack(), receipt.physicalOffset(), failure.cause, step -> call(caller, receipt, step));
@@ -146,25 +152,29 @@ final class Consuming {
                 .build();
         // A broker of an earlier release ignores the fields, and waits for this time.
         Duration delay = isByPolicy ? RetryDelays.byDefault(0) : Duration.ofSeconds(failure.retryAfterSeconds);
-        return call(
-                        caller,
-                        receipt,
-                        Networks.withFields(new ChangeInvisibleTime(receipt.ack(), delay.toMillis(), false), fields))
+        return batch.add(
+                        receipt.brokerName(),
+                        Networks.withFields(new ChangeInvisibleTime(receipt.ack(), delay.toMillis(), false), fields),
+                        null)
                 .thenCompose(reply -> reply.ext().get(RetryFields.GIVES_UP) == null
                         ? CompletableFuture.completedFuture(reply)
                         : giveUp.get());
     }
 
-    CompletableFuture<Response> extend(Target target, ByteBuffer body, HttpCaller caller) {
+    CompletableFuture<Response> extend(Target target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
         Requests.Extend request = Requests.extend(body);
+        memory.requireEntries(request.receipts.size(), body.remaining());
         long millis = TimeUnit.SECONDS.toMillis(request.invisibleSeconds);
-        Function<ReceiptText, CompletableFuture<?>> extend = text -> call(
-                caller, text.receipt(), new ChangeInvisibleTime(text.receipt().ack(), millis, false));
-        return respond(
-                request.receipts.stream()
-                        .map(receipt -> resultOf(target, receipt, extend))
-                        .toList(),
-                i -> "receipts[" + i + "]");
+        CallBatch batch = new CallBatch(brokers, caller, target.topic());
+        Function<ReceiptText, CompletableFuture<?>> extend = text -> batch.add(
+                text.receipt().brokerName(),
+                new ChangeInvisibleTime(text.receipt().ack(), millis, false),
+                null);
+        List<CompletableFuture<Response.Result>> results = request.receipts.stream()
+                .map(receipt -> resultOf(target, receipt, extend))
+                .toList();
+        batch.send();
+        return respond(results, i -> "receipts[" + i + "]");
     }
 
     private CompletableFuture<Reply> call(HttpCaller caller, Handles.Receipt receipt, Request request) {

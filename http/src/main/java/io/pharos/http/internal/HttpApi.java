@@ -43,6 +43,7 @@ final class HttpApi {
     private final Problems problems;
     private final Producing producing;
     private final Consuming consuming;
+    private final Backlogs backlogs;
     private final TopicReceives receives;
     private final WorkerPool inflating = new WorkerPool("http-inflate", 1, INFLATE_QUEUE);
     private final Map<Outcome, LongAdder> responses = new ConcurrentHashMap<>();
@@ -57,7 +58,9 @@ final class HttpApi {
         Brokers brokers = new Brokers(core, "HTTP", true);
         BrokerEndpoints endpoints = BrokerEndpoints.reportingRefusals(core, brokers);
         producing = new Producing(core, brokers, endpoints, problems);
-        receives = new TopicReceives(core, new ReadableBrokers(core, brokers, endpoints), heapBytes);
+        ReadableBrokers readable = new ReadableBrokers(core, brokers, endpoints);
+        backlogs = new Backlogs(core, brokers, readable);
+        receives = new TopicReceives(core, readable, heapBytes);
         consuming = new Consuming(core, brokers, receives, problems, inflating);
     }
 
@@ -84,12 +87,12 @@ final class HttpApi {
         if (headers.size() > MAX_HEADERS) {
             throw ProblemCode.HEADERS_TOO_LARGE.because("the request has more than " + MAX_HEADERS + " headers");
         }
-        if (!head.method().name().equals(operation.method())) {
+        if (!operation.allowedMethods().contains(head.method().name())) {
             throw ProblemCode.METHOD_NOT_ALLOWED.because(operation.path() + " needs " + operation.method());
         }
         BrowserGuard.checkOrigin(headers);
         HttpCaller caller = HttpCaller.of(peer, headers, core);
-        if (operation == Operation.OPENAPI) {
+        if (operation.isPublic()) {
             return caller;
         }
         authenticate(caller);
@@ -121,8 +124,7 @@ final class HttpApi {
     void checkSize(Operation operation, long bytes) {
         if (operation == Operation.SEND) {
             MessageBuilder.checkBodySize(bytes, core.config().get(BrokerKeys.MAX_MESSAGE_SIZE));
-        } else if (operation == Operation.OPENAPI && bytes > 0) {
-            // Anybody may send this request.
+        } else if (operation.method().equals("GET") && bytes > 0) {
             throw ProblemCode.TOO_LARGE.because(operation.path() + " takes no body");
         } else if (bytes > MAX_JSON_BYTES) {
             throw ProblemCode.TOO_LARGE.because("the body has more than " + MAX_JSON_BYTES + " bytes");
@@ -141,11 +143,15 @@ final class HttpApi {
             }
             CompletableFuture<Response> response = switch (operation) {
                 case SEND -> producing.send(target.topic(), headers, body, caller);
-                case BATCH -> producing.batch(target.topic(), body, caller);
+                case BATCH -> producing.batch(target.topic(), body, caller, memory);
                 case RECALL -> producing.recall(target.topic(), body, caller);
                 case RECEIVE -> consuming.receive(target, body, caller, memory);
-                case ACK -> consuming.ack(target, body, caller);
-                case EXTEND -> consuming.extend(target, body, caller);
+                case ACK -> consuming.ack(target, body, caller, memory);
+                case EXTEND -> consuming.extend(target, body, caller, memory);
+                case BACKLOG -> backlogs.backlog(target, caller);
+                // Not the broker's readiness: with a full disk or without name servers, it still serves most requests.
+                case HEALTH ->
+                    CompletableFuture.completedFuture(Response.ok(json -> json.writeStringField("status", "ok")));
                 case OPENAPI ->
                     CompletableFuture.completedFuture(new Response(null, Unpooled.wrappedBuffer(description())));
             };

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -26,6 +27,8 @@ import io.pharos.remoting.internal.PortGuard;
 import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -189,6 +192,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 hasUnreadInput || !served.keepsAlive() || entrance.isToldToReconnect() || shared.stopping.get();
         FullHttpResponse encoded = served.encode(response);
         encoded.headers()
+                .add(
+                        HttpHeaderNames.DATE,
+                        DateFormatter.format(Date.from(
+                                Instant.ofEpochMilli(shared.core.clock().wallMillis()))))
                 .add(HttpHeaderNames.CONNECTION, closes ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE);
         var unused = channel.writeAndFlush(encoded).addListener(written -> {
             if (!written.isSuccess()) {

@@ -77,7 +77,7 @@ final class HttpExchange {
             api.checkSize(named.operation(), coding.isEmpty() ? statedBytes : 0);
             caller = admitted;
             headers = head.headers();
-            if (named.operation() != Operation.OPENAPI) {
+            if (!named.operation().isPublic()) {
                 entrance.called(admitted, headers.get(HttpHeaderNames.HOST, ""));
             }
         } catch (RuntimeException refused) {

@@ -109,16 +109,8 @@ final class JsonBody {
         }
     }
 
-    /** Reads an array of 1 to {@link #MAX_ENTRIES} values. */
+    /** Reads an array of up to {@link #MAX_ENTRIES} values. */
     <T> List<T> list(Value<T> element) throws IOException {
-        List<T> all = listOrEmpty(element);
-        if (all.isEmpty()) {
-            throw invalid("is empty");
-        }
-        return all;
-    }
-
-    <T> List<T> listOrEmpty(Value<T> element) throws IOException {
         require(JsonToken.START_ARRAY, "an array");
         String path = path();
         List<T> all = new ArrayList<>();

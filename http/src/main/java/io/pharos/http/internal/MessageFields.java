@@ -22,6 +22,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,12 +30,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A message as a client has given it, in headers or in JSON. Both forms pass the same checks in {@link #prepare}. */
 final class MessageFields {
-    static final List<String> FIELDS =
-            List.of("text", "base64", "key", "tag", "properties", "priority", "delay", "deliverAt", "idempotencyKey");
+    static final List<String> FIELDS = List.of(
+            "text",
+            "base64",
+            "key",
+            "tag",
+            "properties",
+            "priority",
+            "delay",
+            "deliverAt",
+            "idempotencyKey",
+            "lookupKeys");
 
     static final List<String> HEADERS = List.of(
             "Pharos-Key",
@@ -43,12 +54,17 @@ final class MessageFields {
             "Pharos-Priority",
             "Pharos-Delay",
             "Pharos-Deliver-At",
-            "Idempotency-Key");
+            "Idempotency-Key",
+            "Pharos-Lookup-Keys");
 
     /** The headers that become properties of the same name. */
-    static final List<String> PROPERTY_HEADERS = List.of("Content-Type", "traceparent", "tracestate");
+    static final List<String> PROPERTY_HEADERS = List.of("Content-Type", "traceparent", "tracestate", "baggage");
 
     private static final String OWN_PREFIX = "Pharos-";
+
+    /** The attributes of a CloudEvent in binary mode. They become properties too. */
+    private static final String CLOUD_EVENT_PREFIX = "ce-";
+
     private static final int MAX_KEY_BYTES = 1_024;
     private static final int ALMOST_A_MILLI = 999_999;
 
@@ -68,6 +84,7 @@ final class MessageFields {
     private @Nullable String delay;
     private @Nullable String deliverAt;
     private @Nullable String idempotencyKey;
+    private List<String> lookupKeys = List.of();
 
     private MessageFields() {}
 
@@ -83,6 +100,7 @@ final class MessageFields {
                 case "delay" -> message.delay = json.string();
                 case "deliverAt" -> message.deliverAt = json.string();
                 case "idempotencyKey" -> message.idempotencyKey = json.string();
+                case "lookupKeys" -> message.lookupKeys = json.list(JsonBody::string);
                 default -> message.readBody(name, json);
             }
         });
@@ -113,6 +131,10 @@ final class MessageFields {
         message.delay = header(headers, "Pharos-Delay");
         message.deliverAt = header(headers, "Pharos-Deliver-At");
         message.idempotencyKey = header(headers, "Idempotency-Key");
+        String lookupKeys = header(headers, "Pharos-Lookup-Keys");
+        if (lookupKeys != null) {
+            message.lookupKeys = List.of(lookupKeys.strip().split(" +", -1));
+        }
         String priority = header(headers, "Pharos-Priority");
         if (priority != null) {
             if (!priority.matches("\\d{1,9}")) {
@@ -124,7 +146,13 @@ final class MessageFields {
         if (properties != null) {
             message.properties = readProperties(properties);
         }
-        for (String name : PROPERTY_HEADERS) {
+        List<String> names = new ArrayList<>(PROPERTY_HEADERS);
+        for (Map.Entry<String, String> header : headers) {
+            if (hasPrefix(header.getKey(), CLOUD_EVENT_PREFIX)) {
+                names.add(header.getKey().toLowerCase(Locale.ROOT));
+            }
+        }
+        for (String name : names) {
             // A client may divide a list such as tracestate among several headers.
             String value = String.join(",", headers.getAll(name));
             if (!value.isEmpty()) {
@@ -147,16 +175,22 @@ final class MessageFields {
         for (Map.Entry<String, String> header : headers) {
             String name = header.getKey();
             boolean isKnown = HEADERS.stream().anyMatch(name::equalsIgnoreCase);
-            if (isKnown && operation == Operation.BATCH) {
-                throw ProblemCode.INVALID_REQUEST.because(
-                        "the header " + name + " has no effect on a batch; set the field in each message");
+            if (hasPrefix(name, "X-" + OWN_PREFIX) && HEADERS.stream().anyMatch(name.substring(2)::equalsIgnoreCase)) {
+                throw ProblemCode.INVALID_REQUEST.because("the header " + name + " has no effect; write it without X-");
             }
-            if (name.regionMatches(true, 0, OWN_PREFIX, 0, OWN_PREFIX.length())
-                    && (!isKnown || operation != Operation.SEND)) {
+            if ((isKnown || hasPrefix(name, CLOUD_EVENT_PREFIX)) && operation == Operation.BATCH) {
+                throw ProblemCode.INVALID_REQUEST.because("the header " + Quoted.bounded(name)
+                        + " has no effect on a batch; set the field in each message");
+            }
+            if (hasPrefix(name, OWN_PREFIX) && (!isKnown || operation != Operation.SEND)) {
                 throw ProblemCode.INVALID_REQUEST.because("the header " + Quoted.bounded(name)
                         + " is unknown here; a single send has " + String.join(", ", HEADERS));
             }
         }
+    }
+
+    private static boolean hasPrefix(String name, String prefix) {
+        return name.regionMatches(true, 0, prefix, 0, prefix.length());
     }
 
     private static @Nullable String header(HttpHeaders headers, String name) {
@@ -191,8 +225,7 @@ final class MessageFields {
         if (tag != null && tag.isEmpty()) {
             throw ProblemCode.INVALID_MESSAGE.because("the tag must not be blank");
         }
-        builder.addSearchable(
-                storedProperties(), Objects.requireNonNullElse(tag, ""), key == null ? List.of() : List.of(key));
+        builder.addSearchable(storedProperties(), Objects.requireNonNullElse(tag, ""), allLookupKeys());
         boolean isTimed = delay != null || deliverAt != null;
         if (priority != null && (isTimed || key != null)) {
             throw ProblemCode.INVALID_MESSAGE.because(
@@ -207,6 +240,19 @@ final class MessageFields {
             addTimer(builder);
         }
         return builder.build(id, kind, 0, nowMillis);
+    }
+
+    /** The ordering key is one of them. */
+    private List<String> allLookupKeys() {
+        for (String lookupKey : lookupKeys) {
+            if (lookupKey.contains(" ")) {
+                throw ProblemCode.INVALID_MESSAGE.because("the lookup key [" + Quoted.bounded(lookupKey)
+                        + "] has a space, which separates keys; replace it, or give several keys");
+            }
+        }
+        return Stream.concat(Stream.ofNullable(key), lookupKeys.stream())
+                .distinct()
+                .toList();
     }
 
     private Map<String, String> storedProperties() {

@@ -1,5 +1,6 @@
 package io.pharos.http.internal;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The operations of the API, with the templates of their paths. */
@@ -10,6 +11,8 @@ enum Operation {
     RECEIVE("/v1/groups/{group}/topics/{topic}/receive"),
     ACK("/v1/groups/{group}/topics/{topic}/ack"),
     EXTEND("/v1/groups/{group}/topics/{topic}/extend"),
+    BACKLOG("/v1/groups/{group}/topics/{topic}/backlog"),
+    HEALTH("/healthz"),
     OPENAPI("/v1/openapi.json");
 
     private final String path;
@@ -23,7 +26,19 @@ enum Operation {
     }
 
     String method() {
-        return this == OPENAPI ? "GET" : "POST";
+        return this == BACKLOG || isPublic() ? "GET" : "POST";
+    }
+
+    /** HAProxy checks with OPTIONS by default. */
+    List<String> allowedMethods() {
+        return this == HEALTH
+                ? List.of("GET", "HEAD", "OPTIONS")
+                : method().equals("GET") ? List.of("GET", "HEAD") : List.of(method());
+    }
+
+    /** Whether it needs no user. Its caller is no client of the cluster. */
+    boolean isPublic() {
+        return this == HEALTH || this == OPENAPI;
     }
 
     boolean storesMessages() {

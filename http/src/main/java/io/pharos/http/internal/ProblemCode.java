@@ -28,6 +28,7 @@ enum ProblemCode {
     NO_DEDUP_WINDOW(
             422, "Give the topic a window with 'pharos topic update TOPIC --dedup 10m', or send no idempotency key."),
     UNSUPPORTED(422, "Use another topic or group, or a client of the gRPC or remoting protocol."),
+    PARTLY_STORED(424, "Send again only the messages that have failed, as the codes in results advise."),
     TOO_MANY_REQUESTS(429, "Wait for the time in Retry-After, and try again."),
     HEADERS_TOO_LARGE(431, "Send fewer or shorter headers. A batch takes the properties in its body."),
     INTERNAL_ERROR(500, "Read the log of the broker, and run 'pharos doctor'."),
@@ -43,6 +44,11 @@ enum ProblemCode {
 
     int status() {
         return status;
+    }
+
+    /** Whether common HTTP clients repeat a request with this status by themselves. */
+    boolean invitesRetry() {
+        return status == 429 || status >= 500;
     }
 
     String remedy() {

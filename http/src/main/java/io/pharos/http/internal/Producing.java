@@ -75,8 +75,9 @@ final class Producing {
     }
 
     /** Nothing is stored unless all messages are valid. */
-    CompletableFuture<Response> batch(String topic, ByteBuffer body, HttpCaller caller) {
+    CompletableFuture<Response> batch(String topic, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
         List<MessageFields> given = Requests.batch(body);
+        memory.requireEntries(given.size(), body.remaining());
         List<PreparedMessage> messages = new ArrayList<>(given.size());
         for (MessageFields fields : given) {
             try {
@@ -91,9 +92,19 @@ final class Producing {
         }
         return store(messages, caller)
                 .thenApply(results -> Response.ofAll(
-                        "messages",
+                        index -> "messages[" + index + "]",
                         resultsOf(results),
-                        mayBeStored(results.stream().anyMatch(SendResult::mayBeStored))));
+                        mayBeStored(results.stream().anyMatch(SendResult::mayBeStored)),
+                        first -> problemOfBatch(first, results)));
+    }
+
+    /** A client that repeats the whole request would store again what has no idempotency key. */
+    private static Problem problemOfBatch(Problem first, List<SendResult> results) {
+        boolean repeatDuplicates = results.stream()
+                .anyMatch(result -> result.failure() == null && result.message().idempotencyKey() == null);
+        return repeatDuplicates && first.code().invitesRetry()
+                ? ProblemCode.PARTLY_STORED.because(String.valueOf(first.getMessage()))
+                : first;
     }
 
     CompletableFuture<Response> recall(String topic, ByteBuffer body, HttpCaller caller) {
@@ -109,6 +120,9 @@ final class Producing {
     }
 
     private CompletableFuture<List<SendResult>> store(List<PreparedMessage> messages, HttpCaller caller) {
+        if (messages.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
         return endpoints.traitsOf(messages.get(0).topic()).thenCompose(traits -> {
             // A caller without the right gets the denial of its sends, and learns nothing about the topic.
             traits.filter(topic -> core.mayPublish(caller, topic.name()))
@@ -122,6 +136,11 @@ final class Producing {
                 || topic.messageType().equals(MessageKind.LITE.name())) {
             throw ProblemCode.UNSUPPORTED.because("topic[" + topic.name() + "] accepts only " + topic.messageType()
                     + " messages, which HTTP cannot send");
+        }
+        if (message.kind() == MessageKind.FIFO && topic.messageType().equals(MessageKind.NORMAL.name())) {
+            throw ProblemCode.INVALID_MESSAGE.because(
+                    "topic[" + topic.name() + "] accepts [NORMAL] messages, not FIFO;"
+                            + " a key asks for order, so use lookupKeys or Pharos-Lookup-Keys for one that only finds the message");
         }
         topic.checkAccepts(message.kind());
         if (message.idempotencyKey() != null && topic.lacksWindow()) {
@@ -137,11 +156,11 @@ final class Producing {
         for (SendResult result : results) {
             Throwable failure = result.failure();
             String key = result.message().orderingKey();
-            if (failure == null || key == null || failedKeys.add(key)) {
+            if (failure == null || key == null || failedKeys.add(key) || result.mayBeStored()) {
                 all.add(resultOf(result));
             } else {
                 Problem skipped = problems.of(failure).in("not sent, because an earlier message of its key has failed");
-                all.add(new Response.Result(skipped, mayBeStored(result.mayBeStored())));
+                all.add(new Response.Result(skipped, mayBeStored(false)));
             }
         }
         return all;

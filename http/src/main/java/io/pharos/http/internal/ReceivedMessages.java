@@ -25,6 +25,9 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,10 @@ final class ReceivedMessages implements Delivery.Response<ReceivedMessages.Infla
 
     /** The end of the year 9999. A producer can store any time, and RFC 3339 has no form for a later one. */
     private static final long MAX_TIME_MILLIS = 253_402_300_799_999L;
+
+    /** A parser with a fixed pattern would otherwise fail on one message in a thousand. */
+    private static final DateTimeFormatter WITH_MILLIS =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private final RequestMemory memory;
     private final ByteBuf output = Unpooled.buffer(4_096);
@@ -101,7 +108,7 @@ final class ReceivedMessages implements Delivery.Response<ReceivedMessages.Infla
                         "originalTopic", MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC));
             }
             writeProperties(MessageProperties.parse(record.properties()));
-            json.writeStringField("sentAt", time(record.bornMillis()));
+            json.writeStringField("sentAt", WITH_MILLIS.format(time(record.bornMillis())));
             json.writeNumberField("attempt", StoredMessages.attemptOf(record));
             json.writeStringField("receipt", ReceiptText.of(id, receipt));
             json.writeEndObject();
@@ -140,10 +147,12 @@ final class ReceivedMessages implements Delivery.Response<ReceivedMessages.Infla
         if (priority != Priorities.NONE) {
             json.writeNumberField("priority", priority);
         }
-        String due =
-                stored.getOrDefault(MessageProperties.TIMER_DELIVER_MILLIS, stored.get(MessageProperties.TIMER_DUE));
+        String chosen = stored.get(MessageProperties.TIMER_DELIVER_MILLIS);
+        String due = chosen != null ? chosen : stored.get(MessageProperties.TIMER_DUE);
         if (due != null && due.matches("\\d{1,18}")) {
-            json.writeStringField("deliverAt", time(Long.parseLong(due)));
+            // A time that the producer has chosen at a whole second keeps that form.
+            Instant time = time(Long.parseLong(due));
+            json.writeStringField("deliverAt", chosen != null ? time.toString() : WITH_MILLIS.format(time));
         }
         // gRPC producers have a field of their own for it.
         String traceParent = stored.get(ReservedProperties.TRACE_CONTEXT);
@@ -165,9 +174,19 @@ final class ReceivedMessages implements Delivery.Response<ReceivedMessages.Infla
         }
     }
 
-    private static String time(long anyMillis) {
-        return Instant.ofEpochMilli(Math.max(0, Math.min(anyMillis, MAX_TIME_MILLIS)))
-                .toString();
+    private static Instant time(long anyMillis) {
+        return Instant.ofEpochMilli(Math.max(0, Math.min(anyMillis, MAX_TIME_MILLIS)));
+    }
+
+    /** The response to a receive that has found nothing. {@code quota} describes one that has held messages back. */
+    static Response none(@Nullable String quota) {
+        return Response.ok(json -> {
+            json.writeArrayFieldStart("messages");
+            json.writeEndArray();
+            if (quota != null) {
+                json.writeStringField("throttled", quota);
+            }
+        });
     }
 
     /** Nothing can be added afterwards. */

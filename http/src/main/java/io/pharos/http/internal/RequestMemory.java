@@ -9,16 +9,24 @@ import java.util.concurrent.ConcurrentHashMap;
  * others. Only {@link #room} may be called outside the connection's event loop.
  */
 final class RequestMemory {
+    /** What an entry of a batch costs while it is served, besides its text: its requests, futures and results. */
+    private static final int BYTES_PER_ENTRY = 1_024;
+
+    /** Once as it is parsed, and once as it is forwarded. */
+    private static final int COPIES_OF_BODY = 2;
+
     private final Hosts hosts;
     private final String host;
     private long heldBytes;
     private boolean released;
+    private boolean isBatch;
 
     /** What each host holds. Thread-safe. */
     static final class Hosts {
         private final CallBudget budget;
         private final Map<String, Long> heldBytes = new ConcurrentHashMap<>();
         private final Map<String, Long> openRequests = new ConcurrentHashMap<>();
+        private final Map<String, Long> openBatches = new ConcurrentHashMap<>();
 
         Hosts(CallBudget budget) {
             this.budget = budget;
@@ -62,6 +70,21 @@ final class RequestMemory {
         }
     }
 
+    /**
+     * Counts what a request holds while its entries are served. Throws a {@link Problem} unless as much remains for the single sends
+     * and the receives of its host, which may be a load balancer. A host's only batch needs no such reserve.
+     */
+    void requireEntries(int entries, int bodyBytes) {
+        if (entries > 1) {
+            long bytes = (long) entries * BYTES_PER_ENTRY + (long) bodyBytes * COPIES_OF_BODY;
+            isBatch = true;
+            if (Hosts.count(hosts.openBatches, host, 1) > 1 && 2 * bytes > room()) {
+                throw exhausted();
+            }
+            require(bytes);
+        }
+    }
+
     /** Throws a {@link Problem} if a further long poll of its host would leave too little to other clients. */
     void requireLongPoll() {
         long open = hosts.openRequests.getOrDefault(host, 0L);
@@ -84,6 +107,10 @@ final class RequestMemory {
     /** Releases all but the fixed cost. */
     void releaseBuffers() {
         boolean unused = add(-heldBytes);
+        if (isBatch) {
+            isBatch = false;
+            long unusedCount = Hosts.count(hosts.openBatches, host, -1);
+        }
     }
 
     void release() {

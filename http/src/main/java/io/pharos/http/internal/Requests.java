@@ -19,7 +19,7 @@ final class Requests {
     static final int MAX_INVISIBLE_SECONDS = 12 * 3_600;
 
     /** A receive keeps its filter while it waits. */
-    private static final int MAX_FILTER_CHARS = 16_384;
+    private static final int MAX_FILTER_CHARS = 65_536;
 
     private static final String BODY = "the body";
 
@@ -38,6 +38,7 @@ final class Requests {
     static final class Ack {
         List<String> receipts = List.of();
         List<Failure> failures = List.of();
+        private boolean hasList;
 
         /** A repeated acknowledgement is harmless, but a repeated failure could make two dead letters. */
         void requireOneOutcomeEach() {
@@ -68,6 +69,7 @@ final class Requests {
     static final class Extend {
         List<String> receipts = List.of();
         int invisibleSeconds = -1;
+        private boolean hasList;
     }
 
     static List<MessageFields> batch(ByteBuffer body) {
@@ -82,15 +84,15 @@ final class Requests {
         return JsonBody.read(BODY, body, json -> {
             Ack request = new Ack();
             json.object(List.of("receipts", "failures"), name -> {
+                request.hasList = true;
                 if (name.equals("receipts")) {
-                    request.receipts = json.listOrEmpty(JsonBody::string);
+                    request.receipts = json.list(JsonBody::string);
                 } else {
-                    request.failures = json.listOrEmpty(Requests::failure);
+                    request.failures = json.list(Requests::failure);
                 }
             });
-            if (request.receipts.isEmpty() && request.failures.isEmpty()) {
-                throw ProblemCode.INVALID_REQUEST.because(
-                        "the field receipts is missing or is empty, and so is failures");
+            if (!request.hasList) {
+                throw ProblemCode.INVALID_REQUEST.because("the field receipts is missing, and so is failures");
             }
             return request;
         });
@@ -132,12 +134,13 @@ final class Requests {
             json.object(List.of("receipts", "invisibleSeconds"), name -> {
                 if (name.equals("receipts")) {
                     request.receipts = json.list(JsonBody::string);
+                    request.hasList = true;
                 } else {
                     request.invisibleSeconds = json.number(0, MAX_INVISIBLE_SECONDS);
                 }
             });
-            if (request.receipts.isEmpty() || request.invisibleSeconds < 0) {
-                throw JsonBody.missing(request.receipts.isEmpty() ? "receipts" : "invisibleSeconds");
+            if (!request.hasList || request.invisibleSeconds < 0) {
+                throw JsonBody.missing(request.hasList ? "invisibleSeconds" : "receipts");
             }
             return request;
         });
@@ -160,7 +163,7 @@ final class Requests {
 
     private static void readFilter(Receive request, String field, JsonBody json) throws IOException {
         boolean isSql = field.equals("sql");
-        String filter = isSql ? json.string() : String.join("||", json.listOrEmpty(Requests::readTag));
+        String filter = isSql ? json.string() : String.join("||", json.list(Requests::readTag));
         if (!isSql && filter.isEmpty()) {
             // Generated clients send an empty list for one that is not set.
             return;

@@ -14,6 +14,7 @@ import io.pharos.protocol.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,15 +59,16 @@ record Response(@Nullable ProblemCode problem, ByteBuf body) {
     /**
      * A result for each entry. If any has failed, so has the request, because many programs look only at the status.
      *
-     * @param entries the name of their list in the request
+     * @param paths names the entry of a result in the request
      * @param ifFailed further members of the problem
      */
-    static Response ofAll(String entries, List<Result> results, Members ifFailed) {
-        return ofAll(index -> entries + "[" + index + "]", results, ifFailed);
+    static Response ofAll(IntFunction<String> paths, List<Result> results, Members ifFailed) {
+        return ofAll(paths, results, ifFailed, first -> first);
     }
 
-    /** The same for the entries of several lists. {@code paths} names the entry of a result in the request. */
-    static Response ofAll(IntFunction<String> paths, List<Result> results, Members ifFailed) {
+    /** The same with a rule that derives the request's problem from that of the first failed entry. */
+    static Response ofAll(
+            IntFunction<String> paths, List<Result> results, Members ifFailed, UnaryOperator<Problem> overall) {
         Members all = json -> {
             json.writeArrayFieldStart("results");
             for (Result result : results) {
@@ -77,7 +79,7 @@ record Response(@Nullable ProblemCode problem, ByteBuf body) {
         for (int i = 0; i < results.size(); i++) {
             Problem first = results.get(i).problem;
             if (first != null) {
-                return of(first.in(paths.apply(i)), json -> {
+                return of(overall.apply(first.in(paths.apply(i))), json -> {
                     ifFailed.write(json);
                     all.write(json);
                 });
@@ -124,7 +126,7 @@ record Response(@Nullable ProblemCode problem, ByteBuf body) {
         } else if (problem == ProblemCode.TOO_MANY_REQUESTS || problem == ProblemCode.UNAVAILABLE) {
             headers.add(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
         } else if (problem == ProblemCode.METHOD_NOT_ALLOWED && operation != null) {
-            headers.add(HttpHeaderNames.ALLOW, operation.method());
+            headers.add(HttpHeaderNames.ALLOW, String.join(", ", operation.allowedMethods()));
         }
         return response;
     }

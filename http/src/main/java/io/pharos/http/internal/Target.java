@@ -26,9 +26,15 @@ record Target(Operation operation, String group, String topic) {
     /** What a client puts before the path if it believes that it calls a proxy. */
     private static final Pattern AUTHORITY = Pattern.compile("^https?://[^/]*");
 
+    /** The defaults of load balancers and probes. */
+    private static final List<String> OTHER_HEALTH_PATHS = List.of("/", "/readyz");
+
     /** Throws a {@link Problem} unless the URI is that of an operation. */
     static Target parse(String uri) {
         String path = uri.startsWith("/") ? uri : AUTHORITY.matcher(uri).replaceFirst("");
+        if (OTHER_HEALTH_PATHS.contains(path)) {
+            return new Target(Operation.HEALTH, "", "");
+        }
         if (path.contains("?")) {
             throw ProblemCode.INVALID_REQUEST.because(
                     "the API has no query parameters; put the options into the JSON body, or for a send into headers");
