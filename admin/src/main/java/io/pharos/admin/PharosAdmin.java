@@ -24,11 +24,13 @@ public final class PharosAdmin implements AutoCloseable {
     private final Session session;
     private final Topics topics;
     private final Groups groups;
+    private final Timers timers;
 
     PharosAdmin(Session session) {
         this.session = session;
         topics = new Topics(session);
         groups = new Groups(session);
+        timers = new Timers(session);
     }
 
     /** As {@link #builder}, with the default settings. */
@@ -54,6 +56,11 @@ public final class PharosAdmin implements AutoCloseable {
     /** The operations on consumer groups and their offsets. */
     public Groups groups() {
         return groups;
+    }
+
+    /** The operations on pending timed messages. */
+    public Timers timers() {
+        return timers;
     }
 
     /** The connection, for the starter's declarations. Not part of the public API. */

@@ -20,6 +20,12 @@ public final class PharosHeaders {
     /** For a sender: the {@code Duration} before delivery. */
     public static final String DELAY = "pharos_delay";
 
+    /** For a sender with a {@link #DELAY}: the name by which the timer can be replaced and cancelled. */
+    public static final String TIMER_NAME = "pharos_timerName";
+
+    /** The name of the timer that has delivered the message. */
+    public static final String RECEIVED_TIMER_NAME = "pharos_receivedTimerName";
+
     /** The topic that the producer sent to. */
     public static final String RECEIVED_TOPIC = "pharos_receivedTopic";
 

@@ -114,6 +114,11 @@ public class PharosTemplate {
         return transaction.receipt();
     }
 
+    /** Cancels the pending timer that has a name, as {@link Producer#cancelTimer} does. It does not join a transaction. */
+    public boolean cancelTimer(String topic, String name) {
+        return producer.cancelTimer(topic, name);
+    }
+
     /** Waits until every earlier send has succeeded or failed. */
     public void flush() {
         producer.flush();

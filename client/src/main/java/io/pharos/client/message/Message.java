@@ -8,6 +8,7 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -199,6 +200,19 @@ public final class Message {
         return new Message(topic, body, tag, keys, properties, origin, new Timing(0, null, time));
     }
 
+    /**
+     * Names the timer of a message with a delay or a delivery time. The message replaces the pending timer that has this name in
+     * its topic and broker group, and {@code Producer.cancelTimer} cancels it. All producers send one name to the same
+     * broker group; an ordering key takes precedence. It cannot be transactional.
+     *
+     * @param name at most 256 bytes in UTF-8, without control characters
+     */
+    public Message withTimerName(String name) {
+        String problem = TimerNames.problem(name);
+        Arguments.require(problem == null, String.valueOf(problem));
+        return withProperty(TimerNames.PROPERTY, name);
+    }
+
     /** The topic, without a namespace. */
     public String topic() {
         return topic;
@@ -224,7 +238,7 @@ public final class Message {
         return keys;
     }
 
-    /** The properties, as an unmodifiable map. It includes those that carry the idempotency key, priority and lite topic. */
+    /** The properties, as an unmodifiable map. It includes those that carry the idempotency key, priority, lite topic and timer name. */
     public Map<String, String> properties() {
         return properties;
     }
@@ -272,6 +286,11 @@ public final class Message {
     /** The time of delivery, if it was set as an instant. */
     public Optional<Instant> deliveryTime() {
         return Optional.ofNullable(timing.time);
+    }
+
+    /** The name by which its timer can be replaced and cancelled. */
+    public Optional<String> timerName() {
+        return Optional.ofNullable(properties.get(TimerNames.PROPERTY));
     }
 
     @Override

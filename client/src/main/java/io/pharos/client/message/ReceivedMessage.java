@@ -9,6 +9,7 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.internal.retry.FailureCause;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -78,6 +79,11 @@ public interface ReceivedMessage {
     /** The idempotency key that it was sent with. */
     default Optional<String> idempotencyKey() {
         return property(Deduplication.IDEMPOTENCY_KEY);
+    }
+
+    /** The name of the timer that has delivered it. */
+    default Optional<String> timerName() {
+        return property(TimerNames.FORMER_NAME);
     }
 
     /** The ordering key that it was sent with. gRPC clients call it the message group. */

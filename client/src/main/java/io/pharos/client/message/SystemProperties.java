@@ -4,6 +4,7 @@ import io.pharos.client.internal.ClientProperties;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.message.UnlimitedChecks;
 import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.internal.timer.TimerNames;
 import java.util.Set;
 
 /** Property names that brokers and clients interpret, and that applications therefore cannot set. */
@@ -42,6 +43,9 @@ final class SystemProperties {
             "TIMER_OUT_MS",
             "TIMER_ENQUEUE_MS",
             "TIMER_DEQUEUE_MS",
+            TimerNames.PROPERTY,
+            TimerNames.FORMER_NAME,
+            TimerNames.ARRIVAL,
             "__transactionId__",
             "TRANSACTION_CHECK_TIMES",
             ClientProperties.TRANSACTION_DATABASE,

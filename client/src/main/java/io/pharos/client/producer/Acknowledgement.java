@@ -6,6 +6,7 @@ import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.internal.message.TopicType;
+import io.pharos.protocol.internal.timer.TimerNames;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  *
  * @param isDeduplicated whether the topic has a deduplication window on that broker
  * @param isBatchTopic whether that broker accepts packed batches for the topic
+ * @param replacedTimer whether the message has replaced a pending timer
  * @param receipts one for each message if any was a duplicate; otherwise empty
  * @param offsetIds of the messages; empty unless a trace record needs them
  */
@@ -20,6 +22,7 @@ record Acknowledgement(
         SendMessage.Answer answer,
         boolean isDeduplicated,
         boolean isBatchTopic,
+        boolean replacedTimer,
         List<Deduplication.Receipt> receipts,
         List<String> offsetIds) {
 
@@ -34,6 +37,7 @@ record Acknowledgement(
                 answer,
                 fields.get(Deduplication.WINDOW_FIELD) != null,
                 fields.get(TopicType.RESPONSE_FIELD) != null,
+                "true".equals(fields.get(TimerNames.REPLACED_FIELD)),
                 receipts,
                 isTraced ? List.of(answer.msgId().split(",", -1)) : List.of());
     }

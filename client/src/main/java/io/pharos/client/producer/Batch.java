@@ -1,11 +1,16 @@
 package io.pharos.client.producer;
 
+import io.pharos.client.error.BrokerException;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.internal.quota.UrgentSend;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -115,6 +120,21 @@ final class Batch {
                 body);
     }
 
+    /** Fails a send whose timer name the broker has taken for an ordinary property. */
+    Command checkTimerName(Command success) {
+        if (sends.get(0).message.named()
+                && success.ext().get(TimerNames.REPLACED_FIELD) == null
+                && success.ext().get(Deduplication.RECEIPTS_FIELD) == null) {
+            throw new BrokerException(
+                    broker.address,
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "broker [" + queue.brokerName()
+                            + "] has stored the message, but not its timer name, so it will arrive"
+                            + " and replaces nothing; timer names need Pharos 1.5 or later");
+        }
+        return success;
+    }
+
     /** The broker has responded, so the request's body is no longer read. */
     void recycleBody() {
         if (ownBody != null) {
@@ -188,6 +208,7 @@ final class Batch {
                         : acknowledgement.firstReceipt(i, id, stored);
                 send.response = offsetIds.size() == sends.size() ? withOffsetId(response, offsetIds.get(i)) : response;
                 send.storedAt = broker.address;
+                send.replacedTimer = acknowledgement.replacedTimer();
                 acknowledged.add(send);
             }
         }

@@ -16,8 +16,9 @@ import java.nio.charset.StandardCharsets;
  * @param delayed whether it reaches its queue later: it is delayed, timed or transactional
  * @param prioritized whether the broker chooses its queue, which it does not do in a batch
  * @param lite whether it belongs to a lite topic
+ * @param named whether it is a timer with a name
  * @param orderingHash the hash of the ordering key or the lite topic; {@link #NO_HASH} for an unordered message
- * @param idempotencyHash the hash of the idempotency key, or {@link #NO_HASH}
+ * @param groupHash chooses the broker group: the hash of the timer's name or else of the idempotency key, or {@link #NO_HASH}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record EncodedMessage(
@@ -29,8 +30,9 @@ record EncodedMessage(
         boolean delayed,
         boolean prioritized,
         boolean lite,
+        boolean named,
         long orderingHash,
-        long idempotencyHash) {
+        long groupHash) {
     /** No int has this value. */
     static final long NO_HASH = Long.MIN_VALUE;
 

@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 
 /**
  * One lane for each broker group, for the unordered messages that deduplication ties to a group: those that the group may have
- * stored, and those with an idempotency key. Keys are spread by rendezvous hashing, so a group that joins or leaves moves only
+ * stored, and those with an idempotency key or a timer name. Keys are spread by rendezvous hashing, so a group that joins or leaves moves only
  * its own share. Not thread-safe.
  */
 final class GroupLanes {
@@ -23,13 +23,13 @@ final class GroupLanes {
 
     /** Whether a message belongs here, unless it is ordered. */
     static boolean isTied(PendingSend send) {
-        return send.uncertainAt != null || send.message.idempotencyHash() != EncodedMessage.NO_HASH;
+        return send.uncertainAt != null || send.message.groupHash() != EncodedMessage.NO_HASH;
     }
 
     Lane laneOf(PendingSend send) {
         String group = send.uncertainAt != null
                 ? send.uncertainAt.brokerName()
-                : KeyLayout.groupOfIdempotencyKey((int) send.message.idempotencyHash(), groups);
+                : KeyLayout.groupOfIdempotencyKey((int) send.message.groupHash(), groups);
         return group == null ? unmapped : lanes.computeIfAbsent(group, name -> new Lane());
     }
 

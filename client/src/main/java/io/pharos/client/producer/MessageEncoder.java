@@ -54,6 +54,11 @@ final class MessageEncoder {
             throw new InvalidArgumentException(
                     "a message of a lite topic cannot have an ordering key, a priority, a delay or a transaction; leave out one of the two");
         }
+        if (message.timerName().isPresent()
+                && message.delay().isEmpty()
+                && message.deliveryTime().isEmpty()) {
+            throw new InvalidArgumentException("a message with a timer name needs withDelay or withDeliveryTime");
+        }
         int sysFlag = 0;
         if (compressionFlag != 0 && body.remaining() >= settings.compressFromBytes()) {
             byte[] compressed = BodyCodec.compress(compressionFlag, message.body());
@@ -74,8 +79,9 @@ final class MessageEncoder {
                 half || isDelayed(message),
                 prioritized,
                 lite,
+                message.timerName().isPresent(),
                 hashOf(lite ? message.liteTopic() : message.orderingKey()),
-                hashOf(message.idempotencyKey()));
+                hashOf(message.timerName().or(message::idempotencyKey)));
     }
 
     private static long hashOf(Optional<String> key) {

@@ -48,6 +48,8 @@ final class PendingSend {
 
     SendMessage.@Nullable Answer response;
 
+    boolean replacedTimer;
+
     /** The address of the broker that sent the response. */
     @Nullable
     String storedAt;

@@ -15,6 +15,7 @@ import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.client.message.SendReceipt;
+import io.pharos.client.message.TimerReceipt;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.RecallMessage;
@@ -226,6 +227,40 @@ public final class Producer implements AutoCloseable {
         return Futures.join(masters.find(parsed.topic(), parsed.brokerName())
                 .thenCompose(address -> rpc.callChecked(address, request, context.requestTimeout()))
                 .thenApply(response -> parsed.uniqueKey()));
+    }
+
+    /**
+     * As {@link #send} for a message with a {@linkplain Message#withTimerName timer name}, and also says whether it has replaced a
+     * pending timer.
+     *
+     * @throws PharosException as {@link #send}
+     */
+    public TimerReceipt setTimer(Message message) {
+        Arguments.require(message.timerName().isPresent(), "the message has no timer name; use withTimerName");
+        PendingSend send = enqueue(message, true, false);
+        return new TimerReceipt(Futures.join(send.future), send.replacedTimer);
+    }
+
+    /**
+     * Cancels the pending timer that has a name, in every broker group of its topic. Any producer may do so, also repeatedly. It
+     * does not wait for earlier asynchronous sends.
+     *
+     * @return true if a timer was pending, and will never be delivered; false if none was
+     * @throws PharosException if a broker group is down or refuses, so that the timer may still be pending; call it again
+     */
+    public boolean cancelTimer(String topic, String name) {
+        buffer.checkOpen();
+        return Futures.join(new TimerCancellations(context, masters, rpc).cancel(topic, name));
+    }
+
+    /** As {@link #cancelTimer}, with a future like that of {@link #sendAsync}. */
+    public CompletableFuture<Boolean> cancelTimerAsync(String topic, String name) {
+        buffer.checkOpen();
+        try {
+            return completions.onCallbackThread(new TimerCancellations(context, masters, rpc).cancel(topic, name));
+        } catch (PharosException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
     }
 
     /**

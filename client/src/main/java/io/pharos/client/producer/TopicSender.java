@@ -307,7 +307,7 @@ final class TopicSender {
         if (response.code() == KeyedSend.KEY_MOVED) {
             keyLayout.follow(String.valueOf(response.remark()));
         }
-        return Rpc.checked(batch.broker.address, response);
+        return batch.checkTimerName(Rpc.checked(batch.broker.address, response));
     }
 
     /** The broker is healthy, so its other queues do not back off. */

@@ -26,20 +26,22 @@ import org.springframework.util.MimeType;
 
 /** Maps between the headers of Spring's messages and the properties of Pharos's. */
 public final class HeaderMapping {
-    private static final Map<String, Function<ReceivedMessage, Optional<?>>> RECEIVED = Map.of(
-            PharosHeaders.TAG, ReceivedMessage::tag,
-            PharosHeaders.KEYS, message -> Optional.of(message.keys()),
-            PharosHeaders.ORDERING_KEY, ReceivedMessage::orderingKey,
-            PharosHeaders.RECEIVED_TOPIC, message -> Optional.of(message.topic()),
-            PharosHeaders.RECEIVED_MESSAGE_ID, message -> Optional.of(message.messageId()),
-            PharosHeaders.RECEIVED_IDEMPOTENCY_KEY, ReceivedMessage::idempotencyKey,
-            PharosHeaders.RECEIVED_QUEUE, message -> Optional.of(message.queue()),
-            PharosHeaders.RECEIVED_OFFSET, message -> Optional.of(message.queueOffset()),
-            PharosHeaders.RECEIVED_RETRIES, message -> Optional.of(message.retries()),
-            PharosHeaders.RECEIVED_BORN_TIME, message -> Optional.of(message.bornTime()));
+    private static final Map<String, Function<ReceivedMessage, Optional<?>>> RECEIVED = Map.ofEntries(
+            Map.entry(PharosHeaders.TAG, ReceivedMessage::tag),
+            Map.entry(PharosHeaders.KEYS, message -> Optional.of(message.keys())),
+            Map.entry(PharosHeaders.ORDERING_KEY, ReceivedMessage::orderingKey),
+            Map.entry(PharosHeaders.RECEIVED_TOPIC, message -> Optional.of(message.topic())),
+            Map.entry(PharosHeaders.RECEIVED_MESSAGE_ID, message -> Optional.of(message.messageId())),
+            Map.entry(PharosHeaders.RECEIVED_IDEMPOTENCY_KEY, ReceivedMessage::idempotencyKey),
+            Map.entry(PharosHeaders.RECEIVED_QUEUE, message -> Optional.of(message.queue())),
+            Map.entry(PharosHeaders.RECEIVED_OFFSET, message -> Optional.of(message.queueOffset())),
+            Map.entry(PharosHeaders.RECEIVED_RETRIES, message -> Optional.of(message.retries())),
+            Map.entry(PharosHeaders.RECEIVED_BORN_TIME, message -> Optional.of(message.bornTime())),
+            Map.entry(PharosHeaders.RECEIVED_TIMER_NAME, ReceivedMessage::timerName));
 
     /** As properties, a forwarding listener would act on them. */
-    private static final Set<String> SENDER_ONLY = Set.of(PharosHeaders.IDEMPOTENCY_KEY, PharosHeaders.DELAY);
+    private static final Set<String> SENDER_ONLY =
+            Set.of(PharosHeaders.IDEMPOTENCY_KEY, PharosHeaders.DELAY, PharosHeaders.TIMER_NAME);
 
     private static final Set<String> NOT_SENT = Set.of(
             MessageHeaders.ID,
@@ -88,6 +90,7 @@ public final class HeaderMapping {
                         .stream().map(key -> text(name, key)).toArray(String[]::new));
             case PharosHeaders.ORDERING_KEY -> message.withOrderingKey(text(name, value));
             case PharosHeaders.IDEMPOTENCY_KEY -> message.withIdempotencyKey(text(name, value));
+            case PharosHeaders.TIMER_NAME -> message.withTimerName(text(name, value));
             case PharosHeaders.RECEIVED_MESSAGE_ID -> message.withSourceId(value.toString());
             case PharosHeaders.DELAY -> {
                 if (!(value instanceof Duration delay)) {

@@ -17,6 +17,8 @@ import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.internal.pop.ListPopRetries;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,6 +59,8 @@ final class Handover {
     private final Map<BrokerClient, DelayLevels> targetLevels = new ConcurrentHashMap<>();
 
     private final Map<BrokerClient, Duration> targetTimerLimits = new ConcurrentHashMap<>();
+
+    private final Map<BrokerClient, Boolean> targetsKnowNames = new ConcurrentHashMap<>();
 
     /** Physical offsets of messages that are copied but not yet released, so that a retry does not copy them again. */
     private final Set<Long> copied = ConcurrentHashMap.newKeySet();
@@ -105,6 +110,7 @@ final class Handover {
         retryTargets = new RetryTargets(source);
         targetLevels.clear();
         targetTimerLimits.clear();
+        targetsKnowNames.clear();
         List<String> problems = new ArrayList<>();
         for (DelayQueue queue : snapshot.delayQueues()) {
             if (queue.pending() > 0 && queue.delay().compareTo(MIN_DELAY) > 0) {
@@ -180,6 +186,29 @@ final class Handover {
         List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
         Collections.rotate(candidates, (int) record.queueOffset());
         return candidates;
+    }
+
+    /** For a timer with a name, only the broker to which producers now send that name, so that a send replaces the copy. */
+    private List<BrokerRef> homeOfName(MessageRecord record, List<BrokerRef> candidates) {
+        String name = MessageProperties.get(record.properties(), TimerNames.PROPERTY);
+        if (name == null || MessageProperties.get(record.properties(), TimerNames.ARRIVAL) == null) {
+            return candidates;
+        }
+        Map<String, BrokerRef> byName = new TreeMap<>();
+        candidates.forEach(candidate -> byName.put(candidate.name(), candidate));
+        String group = TimerNames.homeOf(name, byName.keySet());
+        BrokerRef home = group == null ? null : byName.get(group);
+        if (home != null
+                && !targetsKnowNames.computeIfAbsent(new BrokerClient(source.client(), home), Handover::knowsNames)) {
+            throw AdminException.rejected(
+                    "broker " + group + " knows no timer names; upgrade it to Pharos 1.5 or later");
+        }
+        return home == null ? List.of() : List.of(home);
+    }
+
+    private static boolean knowsNames(BrokerClient broker) {
+        Build build = broker.runtime().build();
+        return build != null && build.featureLevel() >= TimerNames.FEATURE_LEVEL;
     }
 
     /** The first broker that accepts a timer. */
@@ -359,7 +388,7 @@ final class Handover {
                 return new Sent(retry.get(), null);
             }
         }
-        List<BrokerRef> candidates = candidatesFor(topic, record, routes);
+        List<BrokerRef> candidates = homeOfName(record, candidatesFor(topic, record, routes));
         Optional<BrokerClient> timed = timerTarget(candidates, remaining);
         if (timed.isPresent()) {
             return new Sent(Resender.sendTimed(timed.get(), topic, record, dueMillis), null);

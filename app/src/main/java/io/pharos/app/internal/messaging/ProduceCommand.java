@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.client.PharosClient;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.SendReceipt;
+import io.pharos.client.message.TimerReceipt;
 import io.pharos.client.producer.Producer;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -49,6 +50,9 @@ public final class ProduceCommand extends MessagingCommand {
     @Option(names = "--deliver-at", paramLabel = "TIME", description = "Delivery time, such as 2026-01-31T08:00:00Z.")
     private @Nullable String deliverAt;
 
+    @Option(names = "--timer-name", paramLabel = "NAME", description = "Replaces the pending timer that has this name.")
+    private @Nullable String timerName;
+
     @Option(
             names = "--priority",
             paramLabel = "N",
@@ -81,6 +85,9 @@ public final class ProduceCommand extends MessagingCommand {
         if (priority != null && (delay != null || deliverAt != null)) {
             throw usage("a delayed message cannot have a priority; leave out --priority or the delay");
         }
+        if (timerName != null && (body == null || (deliverAt == null && (delay == null || delay.matches("\\d+"))))) {
+            throw usage("--timer-name needs a BODY, and --deliver-at or a --delay such as 30m");
+        }
         Optional<String> wrong = wrongNameServers();
         if (wrong.isPresent()) {
             return fail(wrong.get());
@@ -94,7 +101,9 @@ public final class ProduceCommand extends MessagingCommand {
         if (body == null) {
             return sendLines(producer);
         }
-        SendReceipt receipt = producer.send(message(body.getBytes(UTF_8)));
+        Message message = message(body.getBytes(UTF_8));
+        TimerReceipt timer = timerName == null ? null : producer.setTimer(message);
+        SendReceipt receipt = timer == null ? producer.send(message) : timer.receipt();
         if (output().isJson()) {
             output().json(receipt);
         } else {
@@ -105,6 +114,9 @@ public final class ProduceCommand extends MessagingCommand {
             if (receipt.recallHandle() != null) {
                 output().line("recall handle: " + receipt.recallHandle());
             }
+        }
+        if (timer != null && timer.replaced()) {
+            output().line("replaced the pending timer " + timerName);
         }
         return DONE;
     }
@@ -177,6 +189,7 @@ public final class ProduceCommand extends MessagingCommand {
         for (Map.Entry<String, String> property : properties.entrySet()) {
             message = message.withProperty(property.getKey(), property.getValue());
         }
+        message = timerName == null ? message : message.withTimerName(timerName);
         if (lite != null) {
             message = message.withLiteTopic(lite);
         }

@@ -1,6 +1,7 @@
 package io.pharos.broker.dedup.internal;
 
 import io.pharos.protocol.internal.message.BodyCodec;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
@@ -32,6 +33,7 @@ final class Repeats {
             MessageProperties.PRODUCER_GROUP,
             MessageProperties.CHECK_TIMES,
             MessageProperties.TIMER_DUE,
+            TimerNames.ARRIVAL,
             "__transactionId__",
             "BORN_TIMESTAMP",
             "TRACE_CONTEXT",

@@ -1,8 +1,10 @@
 package io.pharos.broker.mirror.internal;
 
+import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.Origin;
-import io.pharos.broker.timer.internal.TimerTable;
+import io.pharos.broker.timer.internal.TimerName;
+import io.pharos.broker.timer.internal.TimerRecords;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.broker.transaction.internal.HalfMessages;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
@@ -11,10 +13,13 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.store.internal.replica.ReplicaLog;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the records of a log's tail that only their producers or consumers could bring back. The promoted region has the
@@ -33,7 +38,7 @@ final class UnsentMessages {
 
     private final Set<Long> rolledBack = new HashSet<>();
 
-    /** The log offsets of the timed messages that the tail recalls, or hands over to another broker. */
+    /** The log offsets of the timed messages that the tail recalls, replaces, cancels, or hands over to another broker. */
     private final Set<Long> removedTimers = new HashSet<>();
 
     private final Set<Long> lostRetries;
@@ -42,15 +47,25 @@ final class UnsentMessages {
     UnsentMessages(ReplicaLog log, long from) throws IOException {
         this.from = from;
         lostRetries = LostRetries.in(log, from);
+        Map<TimerName, Long> named = new HashMap<>();
         log.scan(from, log.end(), record -> {
             if (record.topic().equals(TransactionFormat.OP_TOPIC)) {
                 LongStream.of(HalfMessages.endedOffsets(record)).forEach(rolledBack::add);
             } else if (isCommit(record)) {
                 committed.add(record.preparedOffset());
+            } else if (record.topic().equals(TimerFormat.TOPIC)) {
+                TimerName name = TimerName.ofWaiting(record.properties());
+                removeTimer(name == null ? null : named.put(name, record.physicalOffset()));
             } else {
-                TimerTable.forEachRemoved(record, removedTimers::add);
+                TimerRecords.forEachRemoved(record, removedTimers::add, name -> removeTimer(named.remove(name)));
             }
         });
+    }
+
+    private void removeTimer(@Nullable Long offset) {
+        if (offset != null) {
+            removedTimers.add(offset);
+        }
     }
 
     private static boolean isCommit(MessageRecord record) {

@@ -8,6 +8,7 @@ import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The records of timed messages. Source of the properties: Apache RocketMQ's {@code HookUtils}. */
 public final class TimedMessages {
     /** Clients recognize the refusal of a timer by this start of its remark. */
-    static final String ILLEGAL = "the timer message is illegal: ";
+    public static final String ILLEGAL = "the timer message is illegal: ";
 
     /** Set in the ids of Apache RocketMQ's timers, and in no commit log offset. */
     static final long APACHE_ID = 1L << 55;
@@ -70,6 +71,19 @@ public final class TimedMessages {
     /** The record in which a message waits. */
     static Message park(Message message, long dueMillis) {
         Map<String, String> properties = MessageProperties.parse(message.properties());
+        TimerName.retire(properties);
+        return park(message, properties, dueMillis);
+    }
+
+    /** The record in which a message waits under its name. */
+    static Message parkNamed(Message message, long dueMillis) {
+        Map<String, String> properties = MessageProperties.parse(message.properties());
+        properties.put(
+                TimerNames.ARRIVAL, properties.containsKey(TimerNames.ARRIVAL) ? TimerName.COPIED : TimerName.SENT);
+        return park(message, properties, dueMillis);
+    }
+
+    private static Message park(Message message, Map<String, String> properties, long dueMillis) {
         properties.put(MessageProperties.TIMER_DUE, Long.toString(dueMillis));
         return Parking.park(message, TimerFormat.TOPIC, properties);
     }

@@ -83,6 +83,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
         List<TimerTable.Pending> due = table.claimDue(nowMillis);
         Set<TimerKey> unfinished =
                 due.stream().map(TimerTable.Pending::key).collect(Collectors.toCollection(HashSet::new));
+        boolean isHeldBack;
         try {
             Map<QueueName, List<Delivery>> byQueue = new LinkedHashMap<>();
             for (TimerTable.Pending timer : due) {
@@ -93,20 +94,39 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
                 } else {
                     byQueue.computeIfAbsent(
                                     new QueueName(message.topic(), message.queueId()), queue -> new ArrayList<>())
-                            .add(new Delivery(timer.key(), message));
+                            .add(new Delivery(timer.key(), timer.name(), message));
                 }
             }
-            byQueue.values().forEach(batch -> deliver(batch, unfinished));
+            byQueue.values().forEach(batch -> deliverUnchanged(batch, unfinished));
+            isHeldBack = !unfinished.isEmpty();
         } finally {
             table.release(unfinished);
         }
         long next = table.nextDueMillis();
-        return next <= nowMillis
+        return next <= nowMillis && !isHeldBack
                 ? nowMillis
                 : Math.min(Math.max(next, nowMillis + TICK_MILLIS), nowMillis + MAX_SLEEP_MILLIS);
     }
 
-    private record Delivery(TimerKey key, Message message) {}
+    private record Delivery(TimerKey key, @Nullable TimerName name, Message message) {}
+
+    /** Leaves out the timers whose name is being changed, and those that a change has removed since their claim. */
+    private void deliverUnchanged(List<Delivery> batch, Set<TimerKey> unfinished) {
+        if (batch.stream().allMatch(delivery -> delivery.name == null)) {
+            deliver(batch, unfinished);
+            return;
+        }
+        NameChanges changes = table.changes();
+        changes.exclusively(() -> {
+            List<Delivery> unchanged = batch.stream()
+                    .filter(delivery -> delivery.name == null
+                            || (!changes.isChanging(delivery.name) && table.isClaimed(delivery.key)))
+                    .toList();
+            if (!unchanged.isEmpty()) {
+                deliver(unchanged, unfinished);
+            }
+        });
+    }
 
     /** Null if the record is corrupt or its topic was deleted. */
     private @Nullable Message messageOf(TimerTable.Pending timer) {
@@ -115,6 +135,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
             return null;
         }
         Map<String, String> properties = Parking.properties(record);
+        TimerName.retire(properties);
         properties.put(MessageProperties.TIMER_DUE, Long.toString(timer.key().dueMillis()));
         return parking.unpark(
                 record, properties, 0, Origin.TIMER.mark(timer.key().id()));
@@ -142,7 +163,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
     }
 
     private void drop(TimerKey key, String countedTopic, String reason) {
-        CompletableFuture<Appended> unused = state.commit(table, TimerTable.removal(Map.of(key, countedTopic)));
+        CompletableFuture<Appended> unused = state.commit(table, TimerRecords.removal(Map.of(key, countedTopic)));
         if (logLimiter.allows()) {
             LOG.warn("timed message dropped due=[{}] id=[{}] reason=[{}]", key.dueMillis(), key.id(), reason);
         }

@@ -69,6 +69,7 @@ public record TimerHandBack(MessageStore store, StateWriter state, TimerTable ta
             properties.putIfAbsent(ROLL_TIMES, "1");
         } else {
             properties.remove(ROLL_TIMES);
+            TimerName.retire(properties);
             // Apache RocketMQ delivers a slot when it has passed.
             long due = Parking.number(properties.get(MessageProperties.TIMER_DUE), 0);
             properties.put(MessageProperties.TIMER_DUE, Long.toString(due / slotMillis * slotMillis));

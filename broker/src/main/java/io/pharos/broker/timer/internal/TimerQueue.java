@@ -38,8 +38,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Hold its monitor while you use a {@link TimerMerge} or an entry.
  */
 final class TimerQueue implements Closeable {
-    /** Starts the names of run files. */
-    static final String PREFIX = "timers-";
 
     private static final Logger LOG = LoggerFactory.getLogger(TimerQueue.class);
 
@@ -55,9 +53,10 @@ final class TimerQueue implements Closeable {
     /** Buffers that may pile up while runs cannot be written. */
     private static final int MAX_BUFFERS = 3;
 
-    private final BackgroundJob writing = new BackgroundJob("writing timer files");
-    private final BackgroundJob merges = new BackgroundJob("merging timer files");
+    private final BackgroundJob writing;
+    private final BackgroundJob merges;
     private final Path directory;
+    private final RunFormat format;
     private final long bufferBytes;
     private final Executor background;
     private final LogLimiter logLimiter;
@@ -84,6 +83,14 @@ final class TimerQueue implements Closeable {
      * @param background merges runs
      */
     TimerQueue(Path directory, long bufferBytes, Executor background, LogLimiter logLimiter) {
+        this(directory, RunFormat.TIMERS, bufferBytes, background, logLimiter);
+    }
+
+    TimerQueue(Path directory, RunFormat format, long bufferBytes, Executor background, LogLimiter logLimiter) {
+        this.format = format;
+        String files = format.isHashed() ? "timer name files" : "timer files";
+        writing = new BackgroundJob("writing " + files);
+        merges = new BackgroundJob("merging " + files);
         this.directory = directory;
         this.bufferBytes = bufferBytes;
         this.background = background;
@@ -187,6 +194,45 @@ final class TimerQueue implements Closeable {
                 .orElse(null);
     }
 
+    /** The entries without a tombstone whose keys start with a hash. */
+    synchronized List<TimerEntry> withHash(long hash) throws IOException {
+        TimerKey first = new TimerKey(hash, 0);
+        TimerMerge merge = new TimerMerge();
+        merge.add(ifHasHash(buffer.seek(first), hash));
+        for (Map.Entry<TimerRun, TimerRun.Entry> run : heads.entrySet()) {
+            if (run.getKey().mayContain(hash)) {
+                merge.add(ifHasHash(run.getKey().seek(run.getValue(), first), hash));
+            }
+        }
+        List<TimerEntry> found = new ArrayList<>(1);
+        for (TimerEntry entry = merge.next(); entry != null && entry.key().dueMillis() == hash; entry = merge.next()) {
+            if (!entry.isTombstone()) {
+                found.add(entry);
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable TimerEntry ifHasHash(@Nullable TimerEntry entry, long hash) {
+        return entry != null && entry.key().dueMillis() == hash ? entry : null;
+    }
+
+    /** Merges all runs if they are larger than a size. That drops the removed entries of a queue that is not consumed in order. */
+    synchronized void compactAbove(long bytes) {
+        if (merging.isEmpty() && heads.size() > 1 && bytesLeft(heads.keySet()) > bytes) {
+            startMerge(Set.copyOf(heads.keySet()));
+        }
+    }
+
+    private long bytesLeft(Set<TimerRun> runs) {
+        long bytes = 0;
+        for (TimerRun run : runs) {
+            bytes += run.layout().dataEnd()
+                    - Objects.requireNonNull(heads.get(run)).position();
+        }
+        return bytes;
+    }
+
     private List<TimerEntry> seek(TimerKey key) throws IOException {
         List<TimerEntry> found = new ArrayList<>(heads.size() + 1);
         Optional.ofNullable(buffer.seek(key)).ifPresent(found::add);
@@ -201,8 +247,9 @@ final class TimerQueue implements Closeable {
             Files.createDirectories(directory);
             TimerMerge entries = new TimerMerge();
             entries.add(buffer.seek(TimerKey.FIRST));
-            Path file = directory.resolve(PREFIX + nextNumber++);
-            TimerRun run = new TimerRun(file, TimerRunWriter.write(file, entries, () -> false));
+            Path file = directory.resolve(format.prefix() + nextNumber++);
+            TimerRun run = new TimerRun(
+                    file, TimerRunWriter.write(file, format, entries, buffer.bytes(), () -> false), format);
             setHead(run, run.entryAt(0));
             buffer.clear();
         }
@@ -210,15 +257,19 @@ final class TimerQueue implements Closeable {
     }
 
     private void startMerge() {
-        if (!merging.isEmpty()) {
-            return;
+        if (merging.isEmpty()) {
+            startMerge(chooseRuns());
         }
-        merging = chooseRuns();
+    }
+
+    private void startMerge(Set<TimerRun> runs) {
+        merging = runs;
         if (!merging.isEmpty()) {
             TimerMerge entries = new TimerMerge();
             merging.forEach(run -> entries.add(heads.get(run)));
             long started = generation.get();
-            background.execute(() -> merge(entries, started));
+            long bytes = bytesLeft(runs);
+            background.execute(() -> merge(entries, bytes, started));
         }
     }
 
@@ -246,11 +297,12 @@ final class TimerQueue implements Closeable {
                 .orElse(sparse);
     }
 
-    private void merge(TimerMerge entries, long started) {
+    private void merge(TimerMerge entries, long bytes, long started) {
         Path file = directory.resolve("merging-" + started);
         try {
-            TimerRun.Layout layout = TimerRunWriter.write(file, entries, () -> generation.get() != started);
-            try (TimerRun written = new TimerRun(file, layout)) {
+            TimerRun.Layout layout =
+                    TimerRunWriter.write(file, format, entries, bytes, () -> generation.get() != started);
+            try (TimerRun written = new TimerRun(file, layout, format)) {
                 written.flush();
             }
             finishMerge(file, layout, started);
@@ -281,7 +333,8 @@ final class TimerQueue implements Closeable {
             Files.deleteIfExists(file);
             return;
         }
-        TimerRun run = new TimerRun(Files.move(file, directory.resolve(PREFIX + nextNumber++)), layout);
+        TimerRun run =
+                new TimerRun(Files.move(file, directory.resolve(format.prefix() + nextNumber++)), layout, format);
         obsolete.add(run);
         TimerRun.Entry first = run.entryAt(0);
         TimerRun.Entry head = first == null || lowest == null ? null : run.seek(first, lowest);
@@ -301,7 +354,8 @@ final class TimerQueue implements Closeable {
         out.int32(heads.size());
         for (Map.Entry<TimerRun, TimerRun.Entry> run : heads.entrySet()) {
             TimerRun.Layout layout = run.getKey().layout();
-            out.int64(Long.parseLong(name(run.getKey().file()).substring(PREFIX.length())));
+            out.int64(Long.parseLong(
+                    name(run.getKey().file()).substring(format.prefix().length())));
             out.int64(layout.dataEnd());
             out.int32(layout.indexEntries());
             out.int64(layout.lastKey().dueMillis());
@@ -358,9 +412,18 @@ final class TimerQueue implements Closeable {
 
     /** Replaces the queue with the runs of an {@link #export}. */
     synchronized void install(Decoder snapshot, Path source) throws IOException {
-        close();
-        StateFiles.moveAll(source, PREFIX, directory);
+        takeFiles(source);
         restore(snapshot);
+        flush();
+    }
+
+    /** The first step of {@link #install}. */
+    synchronized void takeFiles(Path source) throws IOException {
+        close();
+        StateFiles.moveAll(source, format.prefix(), directory);
+    }
+
+    synchronized void flush() throws IOException {
         flush(List.copyOf(heads.keySet()));
     }
 
@@ -376,12 +439,12 @@ final class TimerQueue implements Closeable {
         boolean isComplete = mayDelete;
         nextNumber = snapshot == null ? 0 : snapshot.int64();
         for (int left = snapshot == null ? 0 : snapshot.int32(); snapshot != null && left > 0; left--) {
-            Path file = directory.resolve(PREFIX + snapshot.int64());
+            Path file = directory.resolve(format.prefix() + snapshot.int64());
             TimerRun.Layout layout = new TimerRun.Layout(
                     snapshot.int64(), snapshot.int32(), new TimerKey(snapshot.int64(), snapshot.int64()));
             long position = snapshot.int64();
             if (unnamed.remove(file)) {
-                TimerRun run = new TimerRun(file, layout);
+                TimerRun run = new TimerRun(file, layout, format);
                 setHead(run, run.entryAt(position));
             } else {
                 isComplete = false;

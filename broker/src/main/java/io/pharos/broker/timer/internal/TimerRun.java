@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * entry: due time (8), id (8), payload length (4; 0 for a tombstone), payload CRC (4), header CRC (4), payload
- * index: due time (8), id (8) and position (8) of an entry about every 32 KiB, then a CRC (4)
+ * index: due time (8), id (8) and position (8) of an entry in each block, then a CRC (4)
+ * only with hashed keys: a {@link HashFilter}, then a CRC (4)
  * </pre>
  *
  * The header CRC covers the entry's position, so a reader finds the next entry after a corrupt one.
@@ -25,7 +26,6 @@ import org.slf4j.LoggerFactory;
 final class TimerRun implements Closeable {
     static final int HEADER_BYTES = TimerKey.BYTES + 3 * Integer.BYTES;
     static final int INDEX_ENTRY_BYTES = TimerKey.BYTES + Long.BYTES;
-    static final int BLOCK_BYTES = 32 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(TimerRun.class);
     private static final int PAYLOAD_CRC_AT = TimerKey.BYTES + Integer.BYTES;
@@ -34,6 +34,8 @@ final class TimerRun implements Closeable {
     private final Path file;
     private final FileChannel channel;
     private final Layout layout;
+    private final int blockBytes;
+    private volatile @Nullable HashFilter filter;
     private volatile @Nullable ByteBuffer index;
     private volatile long reportedCorrupt = -1;
 
@@ -44,7 +46,8 @@ final class TimerRun implements Closeable {
      */
     record Layout(long dataEnd, int indexEntries, TimerKey lastKey) {}
 
-    TimerRun(Path file, Layout layout) throws IOException {
+    TimerRun(Path file, Layout layout, RunFormat format) throws IOException {
+        blockBytes = format.blockBytes();
         this.file = file;
         this.layout = layout;
         channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -70,7 +73,7 @@ final class TimerRun implements Closeable {
         for (long at = position; at + HEADER_BYTES <= layout.dataEnd; at++) {
             if (at + HEADER_BYTES > blockAt + block.limit()) {
                 blockAt = at;
-                block = read(at, (int) Math.min(BLOCK_BYTES, layout.dataEnd - at));
+                block = read(at, (int) Math.min(blockBytes, layout.dataEnd - at));
                 if (block.limit() < HEADER_BYTES) {
                     reportCorrupt(at);
                     return null;
@@ -133,14 +136,29 @@ final class TimerRun implements Closeable {
     private ByteBuffer index() throws IOException {
         ByteBuffer loaded = index;
         if (loaded == null) {
-            int length = layout.indexEntries * INDEX_ENTRY_BYTES;
-            loaded = read(layout.dataEnd, length + Integer.BYTES);
-            boolean isIntact =
-                    loaded.limit() == length + Integer.BYTES && loaded.getInt(length) == crc(loaded.slice(0, length));
-            loaded.limit(isIntact ? length : 0);
+            loaded = readChecked(layout.dataEnd, layout.indexEntries * INDEX_ENTRY_BYTES);
             index = loaded;
         }
         return loaded;
+    }
+
+    /** Whether a key may start with a hash. The filter is loaded on first use, and a corrupt one excludes nothing. */
+    boolean mayContain(long hash) throws IOException {
+        HashFilter loaded = filter;
+        if (loaded == null) {
+            long start = layout.dataEnd + (long) layout.indexEntries * INDEX_ENTRY_BYTES + Integer.BYTES;
+            loaded = new HashFilter(readChecked(start, (int) Math.max(0, channel.size() - start - Integer.BYTES)));
+            filter = loaded;
+        }
+        return loaded.mayContain(hash);
+    }
+
+    /** Reads bytes that a CRC follows; none if they are corrupt. */
+    private ByteBuffer readChecked(long position, int length) throws IOException {
+        ByteBuffer bytes = read(position, length + Integer.BYTES);
+        boolean isIntact =
+                bytes.limit() == length + Integer.BYTES && bytes.getInt(length) == crc(bytes.slice(0, length));
+        return bytes.limit(isIntact ? length : 0);
     }
 
     private ByteBuffer read(long position, int length) throws IOException {

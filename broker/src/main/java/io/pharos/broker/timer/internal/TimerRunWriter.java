@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the file of a {@link TimerRun}. */
 final class TimerRunWriter {
@@ -23,18 +24,31 @@ final class TimerRunWriter {
     /**
      * Writes all entries of a merge, without flushing them.
      *
+     * @param maxBytes about the size of the entries, or more
      * @throws IOException also when it is cancelled; the file is deleted
      */
-    static TimerRun.Layout write(Path file, TimerMerge entries, BooleanSupplier cancelled) throws IOException {
+    static TimerRun.Layout write(
+            Path file, RunFormat format, TimerMerge entries, long maxBytes, BooleanSupplier cancelled)
+            throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES)) {
-            return write(out, entries, cancelled);
+            HashFilter filter = format.isHashed() ? HashFilter.forRunOf(maxBytes) : null;
+            TimerRun.Layout layout = write(out, format, entries, filter, cancelled);
+            if (filter != null) {
+                writeChecked(out, filter.bytes());
+            }
+            return layout;
         } catch (IOException failure) {
             Files.deleteIfExists(file);
             throw failure;
         }
     }
 
-    private static TimerRun.Layout write(OutputStream out, TimerMerge entries, BooleanSupplier cancelled)
+    private static TimerRun.Layout write(
+            OutputStream out,
+            RunFormat format,
+            TimerMerge entries,
+            @Nullable HashFilter filter,
+            BooleanSupplier cancelled)
             throws IOException {
         ByteArrayOutputStream index = new ByteArrayOutputStream();
         ByteBuffer header = ByteBuffer.allocate(TimerRun.HEADER_BYTES);
@@ -43,7 +57,10 @@ final class TimerRunWriter {
         long indexed = 0;
         for (TimerEntry entry = entries.next(); entry != null; entry = entries.next()) {
             last = entry.key();
-            if (position - indexed >= TimerRun.BLOCK_BYTES) {
+            if (filter != null) {
+                filter.add(last.dueMillis());
+            }
+            if (position - indexed >= format.blockBytes()) {
                 if (cancelled.getAsBoolean()) {
                     throw new IOException("cancelled");
                 }
@@ -58,13 +75,14 @@ final class TimerRunWriter {
             out.write(payload);
             position += TimerRun.HEADER_BYTES + payload.length;
         }
-        index.writeTo(out);
-        out.write(
-                header.clear()
-                        .putInt(TimerRun.crc(ByteBuffer.wrap(index.toByteArray())))
-                        .array(),
-                0,
-                Integer.BYTES);
+        writeChecked(out, index.toByteArray());
         return new TimerRun.Layout(position, index.size() / TimerRun.INDEX_ENTRY_BYTES, last);
+    }
+
+    private static void writeChecked(OutputStream out, byte[] bytes) throws IOException {
+        out.write(bytes);
+        out.write(ByteBuffer.allocate(Integer.BYTES)
+                .putInt(TimerRun.crc(ByteBuffer.wrap(bytes)))
+                .array());
     }
 }

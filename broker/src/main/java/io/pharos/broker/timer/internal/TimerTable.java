@@ -7,12 +7,12 @@ import io.pharos.broker.state.internal.Encoder;
 import io.pharos.broker.state.internal.Origin;
 import io.pharos.broker.state.internal.SnapshotFormat;
 import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.StateTopic;
 import io.pharos.broker.state.internal.WayBack;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.remoting.LogLimiter;
@@ -24,17 +24,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,19 +41,23 @@ import org.slf4j.LoggerFactory;
 /**
  * The pending timers, derived from the commit log. A record in a timer topic adds one, with a copy of the record. The
  * delivered message or a state record removes it. The master claims a timer before it appends either, so each timer is
- * removed once. Thread-safe.
+ * removed once.
+ *
+ * <p>A record with a name also removes the pending timer of that name, and so does a cancellation. Each replica finds that
+ * timer when it applies the record; see {@link NameChanges}. Thread-safe.
  */
 public final class TimerTable implements StateComponent, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(TimerTable.class);
-    private static final String NAME = "timers";
+    static final String NAME = "timers";
     private static final SnapshotFormat FORMAT = SnapshotFormat.versioned(NAME, 1);
-    private static final int REMOVAL = 1;
     private static final long BUFFER_BYTES = 8 << 20;
     private static final int MAX_BATCH_BYTES = 1 << 20;
 
     private final TimerQueue queue;
+    private final NameIndex names;
+    private final NameChanges changes = new NameChanges();
     private final History history;
-    private final Set<TimerKey> claimed = new HashSet<>();
+    private final Set<TimerKey> claimed = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
 
     /** For topics that were deleted with pending timers, the offset of the deletion. */
@@ -74,7 +77,12 @@ public final class TimerTable implements StateComponent, Closeable {
      *
      * @param record null if it is corrupt
      */
-    record Pending(TimerKey key, @Nullable MessageRecord record) {}
+    record Pending(TimerKey key, @Nullable MessageRecord record) {
+        @Nullable
+        TimerName name() {
+            return record == null ? null : TimerName.ofWaiting(record.properties());
+        }
+    }
 
     /**
      * Creates the table.
@@ -83,6 +91,7 @@ public final class TimerTable implements StateComponent, Closeable {
      */
     public TimerTable(Path directory, Executor background, History history, LogLimiter logLimiter) {
         this.queue = new TimerQueue(directory, BUFFER_BYTES, background, logLimiter);
+        names = new NameIndex(directory.resolveSibling("timer-names"), BUFFER_BYTES, background, logLimiter);
         this.history = history;
     }
 
@@ -100,32 +109,93 @@ public final class TimerTable implements StateComponent, Closeable {
     public WayBack wayBack() {
         return WayBack.resumes(
                 "Timed messages",
-                "The stop hands them over, and Apache RocketMQ 5 delivers them up to a second late. Version 4 has no timers.");
+                "The stop hands them over, and Apache RocketMQ 5 delivers them up to a second late. They lose their names. Version 4 has no timers.");
     }
 
     @Override
     public boolean observe(MessageRecord record, String topic) {
+        try {
+            return observeOrFail(record, topic);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private boolean observeOrFail(MessageRecord record, String topic) throws IOException {
         long source = Origin.TIMER.source(record.preparedOffset());
         if (source >= 0) {
+            String properties = record.properties();
+            String name = MessageProperties.get(properties, TimerNames.FORMER_NAME);
+            TimerKey key = new TimerKey(due(properties), source);
             synchronized (queue) {
-                remove(new TimerKey(due(record.properties()), source), topic);
+                remove(key, topic);
+                forgetName(name == null ? null : new TimerName(topic, name), key);
             }
             return true;
         }
         if (topic.equals(TimerFormat.TOPIC)) {
             String properties = record.properties();
             TimerKey key = new TimerKey(due(properties), record.physicalOffset());
+            TimerName name = TimerName.ofWaiting(properties);
             synchronized (queue) {
-                add(key, record, realTopic(properties));
+                if (name == null) {
+                    add(key, record, realTopic(properties));
+                } else {
+                    addNamed(
+                            name,
+                            key,
+                            record,
+                            TimerName.COPIED.equals(MessageProperties.get(properties, TimerNames.ARRIVAL)));
+                }
             }
             onAdded.accept(key.dueMillis());
             return true;
         }
+        return observeApache(record, topic);
+    }
+
+    /** A copy gives way to a timer that was sent no earlier: its replacement, or another copy of it. */
+    private void addNamed(TimerName name, TimerKey key, MessageRecord record, boolean isCopy) throws IOException {
+        NameIndex.Digest digest = names.digest(name);
+        NameIndex.Named earlier;
         try {
-            return observeApache(record, topic);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+            earlier = names.find(digest);
+        } catch (IOException unreadable) {
+            // Two deliveries are better than none.
+            add(key, record, name.topic());
+            throw unreadable;
         }
+        if (earlier != null) {
+            if (isCopy && isLive(earlier.key(), name.topic()) && earlier.bornMillis() >= record.bornMillis()) {
+                return;
+            }
+            removeNamed(name, digest, earlier, key.id());
+        }
+        add(key, record, name.topic());
+        names.add(digest, new NameIndex.Named(key, record.bornMillis()));
+    }
+
+    private void removeNamed(TimerName name, NameIndex.Digest digest, NameIndex.Named timer, long offset) {
+        if (isLive(timer.key(), name.topic())) {
+            changes.hit(name, offset);
+        }
+        names.remove(digest, timer);
+        remove(timer.key(), name.topic());
+    }
+
+    private void forgetName(@Nullable TimerName name, TimerKey key) throws IOException {
+        if (name != null) {
+            NameIndex.Digest digest = names.digest(name);
+            NameIndex.Named timer = names.find(digest);
+            if (timer != null && timer.key().equals(key)) {
+                names.remove(digest, timer);
+            }
+        }
+    }
+
+    /** Whether a timer was stored after the last deletion of its topic. */
+    private boolean isLive(TimerKey key, String topic) {
+        return key.id() >= deleted.getOrDefault(topic, 0L);
     }
 
     private boolean observeApache(MessageRecord record, String topic) throws IOException {
@@ -191,7 +261,7 @@ public final class TimerTable implements StateComponent, Closeable {
     private void remove(TimerKey key, String topic) {
         queue.remove(key);
         claimed.remove(key);
-        if (key.id() >= deleted.getOrDefault(topic, 0L)) {
+        if (isLive(key, topic)) {
             counts.computeIfPresent(topic, (name, count) -> count > 1 ? count - 1 : null);
         }
         resetIfEmpty();
@@ -206,38 +276,40 @@ public final class TimerTable implements StateComponent, Closeable {
         }
     }
 
-    /**
-     * The state record that removes claimed timers without delivering them.
-     *
-     * @param topics for each timer, the topic in which it is counted; empty for none
-     */
-    static byte[] removal(Map<TimerKey, String> topics) {
-        Encoder out = new Encoder().int8(REMOVAL);
-        topics.forEach(
-                (key, topic) -> out.int64(key.dueMillis()).int64(key.id()).shortText(topic));
-        return out.toBytes();
-    }
-
     @Override
     public void apply(ByteBuffer change, long offset) {
         synchronized (queue) {
-            readRemoval(change, this::remove);
+            TimerRecords.read(change, this::removeIfPending, name -> cancel(name, offset));
         }
     }
 
-    /** Visits the log offsets of the timed messages that a record removes without a delivery, as a recall does. */
-    public static void forEachRemoved(MessageRecord record, LongConsumer visitor) {
-        ByteBuffer change = StateTopic.changeOf(NAME, record);
-        if (change != null) {
-            readRemoval(change, (key, topic) -> visitor.accept(key.id()));
+    private void cancel(TimerName name, long offset) {
+        try {
+            NameIndex.Digest digest = names.digest(name);
+            NameIndex.Named timer = names.find(digest);
+            if (timer != null) {
+                removeNamed(name, digest, timer, offset);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 
-    private static void readRemoval(ByteBuffer change, BiConsumer<TimerKey, String> visitor) {
-        Decoder in = new Decoder(change);
-        in.kind("timer", REMOVAL);
-        while (in.hasMore()) {
-            visitor.accept(new TimerKey(in.int64(), in.int64()), in.shortText());
+    /** A claim does not keep a timer from being replaced or cancelled by its name. */
+    private void removeIfPending(TimerKey key, String topic) {
+        if (!names.wasUsed()) {
+            remove(key, topic);
+            return;
+        }
+        try {
+            TimerEntry entry = queue.find(key);
+            if (entry != null && !entry.isTombstone()) {
+                MessageRecord record = TimedMessages.decode(entry.payload());
+                remove(key, topic);
+                forgetName(record == null ? null : TimerName.ofWaiting(record.properties()), key);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 
@@ -329,6 +401,32 @@ public final class TimerTable implements StateComponent, Closeable {
         }
     }
 
+    /** The pending timer of a name, claimed or not; null if there is none. */
+    @Nullable
+    Pending find(TimerName name) throws IOException {
+        synchronized (queue) {
+            NameIndex.Named timer = names.find(names.digest(name));
+            TimerEntry entry = timer == null || !isLive(timer.key(), name.topic()) ? null : queue.find(timer.key());
+            return entry == null || entry.isTombstone()
+                    ? null
+                    : new Pending(entry.key(), TimedMessages.decode(entry.payload()));
+        }
+    }
+
+    /** A claim ends when its timer is removed. Does not block. */
+    boolean isClaimed(TimerKey key) {
+        return claimed.contains(key);
+    }
+
+    NameChanges changes() {
+        return changes;
+    }
+
+    /** The number of pending timers that have a name. */
+    public long namedSize() {
+        return names.size();
+    }
+
     /** Releases claims for which nothing was appended. */
     void release(Collection<TimerKey> keys) {
         synchronized (queue) {
@@ -351,7 +449,7 @@ public final class TimerTable implements StateComponent, Closeable {
     }
 
     boolean isBacklogged() {
-        return queue.isBacklogged();
+        return queue.isBacklogged() || names.isBacklogged();
     }
 
     /** The number of pending timers. */
@@ -367,21 +465,27 @@ public final class TimerTable implements StateComponent, Closeable {
     @Override
     public Snapshot snapshot() throws IOException {
         synchronized (queue) {
-            return queue.snapshot(encodeCounts());
+            return names.after(queue.snapshot(encodeCounts()), null);
         }
     }
 
     @Override
     public Snapshot export(Path directory) throws IOException {
         synchronized (queue) {
-            return queue.export(encodeCounts(), directory);
+            return names.after(queue.export(encodeCounts(), directory), directory);
         }
     }
 
     @Override
     public void install(byte[] snapshot, Path directory) throws IOException {
         synchronized (queue) {
-            FORMAT.read(snapshot, in -> queue.install(decodeCounts(in), directory));
+            // First, because the names of these files also have the prefix of the others.
+            names.takeFiles(directory);
+            FORMAT.read(snapshot, in -> {
+                queue.install(decodeCounts(in), directory);
+                names.restore(in, true);
+            });
+            names.flush();
         }
     }
 
@@ -391,8 +495,12 @@ public final class TimerTable implements StateComponent, Closeable {
             claimed.clear();
             if (snapshot == null) {
                 queue.restore(null);
+                names.restore(null, false);
             } else {
-                FORMAT.read(snapshot, in -> queue.restore(decodeCounts(in)));
+                FORMAT.read(snapshot, in -> {
+                    queue.restore(decodeCounts(in));
+                    names.restore(in, true);
+                });
             }
             resetIfEmpty();
             if (snapshot == null) {
@@ -408,6 +516,7 @@ public final class TimerTable implements StateComponent, Closeable {
     void importAgain() throws IOException {
         synchronized (queue) {
             queue.restore(null, true);
+            names.restore(null, true);
             restore(null);
         }
     }
@@ -439,10 +548,12 @@ public final class TimerTable implements StateComponent, Closeable {
 
     @Override
     public void close() throws IOException {
-        queue.close();
+        try (names) {
+            queue.close();
+        }
     }
 
     public List<BackgroundJob> jobs() {
-        return queue.jobs();
+        return Stream.concat(queue.jobs().stream(), names.jobs().stream()).toList();
     }
 }

@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.refusal.RefusalCause;
 import io.pharos.protocol.internal.roster.SystemTopicNames;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -110,9 +111,16 @@ public final class Timers implements MasterService {
     public long dueMillis(Message message) {
         long now = clock.wallMillis();
         long due = TimedMessages.requestedMillis(message.properties(), now);
-        if (due <= now) {
-            return 0;
-        }
+        return due <= now ? 0 : checked(message, due, now);
+    }
+
+    /** As {@link #dueMillis}, for a message that waits even if it is due now. */
+    public long dueMillisOrNow(Message message) {
+        long now = clock.wallMillis();
+        return checked(message, Math.max(now, TimedMessages.requestedMillis(message.properties(), now)), now);
+    }
+
+    private long checked(Message message, long due, long now) {
         TimerSettings limits = settings.get();
         if (!limits.enabled()) {
             throw new RequestFailed(
@@ -137,8 +145,12 @@ public final class Timers implements MasterService {
         return MessageProperties.get(message.properties(), TimerFormat.APACHE_RECALL) != null;
     }
 
-    /** Refuses a transactional message that would cancel a timer. */
+    /** Refuses a transactional message that would cancel or replace a timer. */
     public void checkNotCancellation(Message half) {
+        if (MessageProperties.get(half.properties(), TimerNames.PROPERTY) != null) {
+            throw TimedMessages.illegal(
+                    "a timer with a name cannot be transactional; send it as an ordinary timed message");
+        }
         if (isCancellation(half) && dueMillis(half) > 0) {
             throw TimedMessages.illegal(
                     TimerFormat.APACHE_RECALL + " cannot be transactional; send it as an ordinary timed message");
@@ -194,20 +206,29 @@ public final class Timers implements MasterService {
 
     /** Call it after claiming, because a drain that starts later does not list a claimed timer. */
     private void checkNoHandover(Collection<TimerKey> claimed) {
-        if (clock.wallMillis() < handoverEndMillis) {
+        if (isHandingOver()) {
             table.release(claimed);
             throw refused("a drain is moving timed messages to other brokers, so the message may have a copy there");
         }
     }
 
+    /** Whether a pending timer may have a copy on another broker. */
+    boolean isHandingOver() {
+        return clock.wallMillis() < handoverEndMillis;
+    }
+
     /** Stores a message until it is due. */
     public CompletableFuture<Appended> schedule(Message message, long dueMillis, boolean wait) {
+        checkNotBacklogged();
+        return state.appendUnapplied(TimedMessages.park(message, dueMillis), wait);
+    }
+
+    void checkNotBacklogged() {
         if (table.isBacklogged()) {
             throw new RequestFailed(
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     "timer files cannot be written; check the broker's disk, or send to another broker");
         }
-        return state.appendUnapplied(TimedMessages.park(message, dueMillis), wait);
     }
 
     /** Stores a retry durably until it is due. Null if timers are off, are backlogged, or may not be this long. */
@@ -333,7 +354,7 @@ public final class Timers implements MasterService {
                 }
                 for (TimerTable.Pending timer : batch) {
                     MessageRecord record = timer.record();
-                    if (record != null && !countedTopic(record).isEmpty()) {
+                    if (record != null && !countedTopic(record).isEmpty() && !isChanging(timer)) {
                         page.add(new ListTimers.Timer(timer.key(), record));
                     }
                     next = timer.key().next();
@@ -343,6 +364,12 @@ public final class Timers implements MasterService {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /** The change may have been applied since the timer was read. */
+    private boolean isChanging(TimerTable.Pending timer) throws IOException {
+        TimerName name = timer.name();
+        return name != null && (table.changes().isChanging(name) || !table.contains(timer.key()));
     }
 
     /**
@@ -379,7 +406,7 @@ public final class Timers implements MasterService {
 
     private CompletionStage<Appended> removeClaimed(Map<TimerKey, String> topics) {
         try {
-            return state.commit(table, TimerTable.removal(topics)).handle(StoreResponses::outcome);
+            return state.commit(table, TimerRecords.removal(topics)).handle(StoreResponses::outcome);
         } catch (StoreRefused refused) {
             table.release(topics.keySet());
             throw StoreResponses.of(refused);
@@ -387,7 +414,7 @@ public final class Timers implements MasterService {
     }
 
     /** Empty if the record is corrupt or its topic was deleted. */
-    private String countedTopic(@Nullable MessageRecord record) {
+    String countedTopic(@Nullable MessageRecord record) {
         String topic = record == null ? "" : TimedMessages.property(record, MessageProperties.REAL_TOPIC);
         return record == null || parking.isDeleted(topic, record) || table.isOrphan(record) ? "" : topic;
     }

@@ -19,6 +19,8 @@ final class TimerMetrics {
     private final TopicMetrics byTopic;
     private final ObjLongConsumer<String> scheduled;
     private final ObjLongConsumer<String> delivered;
+    private final ObjLongConsumer<String> replaced;
+    private final ObjLongConsumer<String> cancelled;
     private final ObjDoubleConsumer<String> delays;
     private final Rate scheduledRate = new Rate();
     private final Rate deliveredRate = new Rate();
@@ -37,6 +39,8 @@ final class TimerMetrics {
         this.byTopic = byTopic;
         scheduled = byTopic.counter("rocketmq_timer_enqueue_total", "Timed messages that were accepted.");
         delivered = byTopic.counter("rocketmq_timer_dequeue_total", "Timed messages that were delivered.");
+        replaced = byTopic.counter("pharos_timers_replaced_total", "Timers that a send with their name has replaced.");
+        cancelled = byTopic.counter("pharos_timers_cancelled_total", "Timers that were cancelled by name.");
         delays = byTopic.histogram(
                 "rocketmq_delay_message_latency",
                 "Seconds by which timed messages were delayed.",
@@ -51,6 +55,14 @@ final class TimerMetrics {
         scheduled.accept(topic, 1);
         scheduledRate.events.increment();
         delays.accept(topic, delayMillis / 1_000.0);
+    }
+
+    void replaced(String topic) {
+        replaced.accept(topic, 1);
+    }
+
+    void cancelled(String topic) {
+        cancelled.accept(topic, 1);
     }
 
     void delivered(String topic, long count) {

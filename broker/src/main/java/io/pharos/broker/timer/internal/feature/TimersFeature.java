@@ -21,6 +21,7 @@ import io.pharos.broker.settings.internal.ServicePermission;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.takeover.internal.ApacheTimers;
 import io.pharos.broker.timer.internal.ApacheDestination;
+import io.pharos.broker.timer.internal.NamedTimers;
 import io.pharos.broker.timer.internal.TimerDelivery;
 import io.pharos.broker.timer.internal.TimerHandBack;
 import io.pharos.broker.timer.internal.TimerHandlers;
@@ -33,8 +34,12 @@ import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.RemoveTimers;
+import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.migration.GetWayBack;
+import io.pharos.protocol.internal.timer.CancelTimer;
+import io.pharos.protocol.internal.timer.ListPendingTimers;
 import io.pharos.protocol.route.Permission;
+import io.pharos.remoting.Handler;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.MessageStore;
@@ -43,12 +48,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Timed messages and their recall. */
+/** Timed messages, their names and their recall. */
 public final class TimersFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(TimersFeature.class);
 
@@ -60,6 +66,7 @@ public final class TimersFeature implements Feature {
     private final LiveConfig config;
     private final TimerTable pending;
     private final Timers timers;
+    private final NamedTimers named;
     private final TimerDelivery delivery;
     private final ExtensionPoint<ApacheDestination> destinations = new ExtensionPoint<>(ApacheDestination.class);
     private volatile TimerSettings settings;
@@ -82,6 +89,7 @@ public final class TimersFeature implements Feature {
                 visitor -> ApacheTimers.replay(store, storage.apacheTimerSlotMillis(), visitor),
                 logLimiter);
         timers = new Timers(pending, parking, storage.state(), () -> settings, lookups, clock);
+        named = new NamedTimers(pending, timers, parking, storage.state(), lookups);
         delivery = new TimerDelivery(pending, parking, storage.state(), () -> settings, metrics::delivered, logLimiter);
     }
 
@@ -99,6 +107,7 @@ public final class TimersFeature implements Feature {
         broker.state(pending);
         declareWayBack(broker);
         pending.jobs().forEach(broker::job);
+        contributeNames(broker);
         broker.sendStage(new TimerStage(timers, storage.store().settings().delays(), metrics, clock));
         broker.sendStage(
                 new StartDeliverTimeStage(config, storage.store().settings().delays(), clock));
@@ -114,13 +123,47 @@ public final class TimersFeature implements Feature {
                         .onAll(Resource.Kind.TOPIC)
                         .onAnyReplica(),
                 operator(RemoveTimers.SPEC, Action.UPDATE));
-        new TimerHandlers(timers, () -> (permission.announced() & Permission.WRITE) != 0)
-                .enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
+        new TimerHandlers(timers, this::isWritable).enter(table, storage.afterCatchUp(broker.pool(Pool.ADMIN)));
         broker.onConfigure(next -> settings = settingsOf(next));
         broker.metrics(shown -> metrics.register(shown, timer, pending::countByTopic, this::latenessMillis));
         broker.runtimeInfo(this::runtimeInfo);
         broker.onStop(StopStage.FINISH, this::finish);
         broker.onStop(StopStage.CLOSE, report -> close());
+    }
+
+    /** Its stage must come before that of the timers without a name. */
+    private void contributeNames(Contributions broker) {
+        broker.sendStage(
+                new NamedTimerStage(named, timers, storage.store().settings().delays(), metrics, clock));
+        broker.requests(
+                        client(CancelTimer.SPEC, Action.PUB)
+                                .onTopic(CancelTimer::topic)
+                                .relayed(),
+                        client(ListPendingTimers.SPEC, Action.GET)
+                                .or(Action.PUB, Action.SUB)
+                                .onTopic(ListPendingTimers::topic)
+                                .relayed())
+                .onEventLoop(CancelTimer.SPEC, (request, exchange) -> cancel(request))
+                .on(
+                        storage.afterCatchUp(broker.pool(Pool.ADMIN)),
+                        ListPendingTimers.SPEC,
+                        Handler.answering((request, exchange) ->
+                                Reply.ok(named.list(request).encode())));
+        broker.metrics(shown ->
+                shown.gauge("pharos_timer_names", "Pending timed messages that have a name.", pending::namedSize));
+    }
+
+    private CompletionStage<Reply> cancel(CancelTimer request) {
+        return named.cancel(request.topic(), request.name()).thenApply(cancelled -> {
+            if (cancelled) {
+                metrics.cancelled(request.topic());
+            }
+            return Reply.ok(new CancelTimer.Answer(cancelled, !isWritable()).toExt());
+        });
+    }
+
+    private boolean isWritable() {
+        return (permission.announced() & Permission.WRITE) != 0;
     }
 
     private long latenessMillis() {
