@@ -39,6 +39,7 @@
     <module>admin</module>
     <module>console</module>
     <module>http</module>
+    <module>push</module>
     <module>app</module>
     <module>simulation</module>
     <module>bom</module>
@@ -175,6 +176,11 @@
       <dependency>
         <groupId>io.pharos</groupId>
         <artifactId>pharos-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
+        <artifactId>pharos-push</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

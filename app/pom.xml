@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
+      <artifactId>pharos-push</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pharos</groupId>
       <artifactId>pharos-s3</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -67,6 +67,11 @@
       </dependency>
       <dependency>
         <groupId>io.pharos</groupId>
+        <artifactId>pharos-push</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pharos</groupId>
         <artifactId>pharos-junit</artifactId>
         <version>${project.version}</version>
       </dependency>

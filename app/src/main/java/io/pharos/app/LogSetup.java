@@ -36,6 +36,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         // The console's HTTP server would log each step of its startup.
         context.getLogger("org.eclipse.jetty").setLevel(Level.WARN);
         context.getLogger("io.javalin").setLevel(Level.WARN);
+        // At DEBUG, the HTTP client of pharos push would log URLs, headers and bodies.
+        context.getLogger("org.apache.hc").setLevel(Level.WARN);
         // Ratis would log its settings, and each retry to a controller that is down.
         context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();

@@ -64,7 +64,8 @@ public final class Main {
 
     /** Runs a command line and exits with its code. */
     public static void main(String[] args) {
-        if (!mayStartServer(args) && System.getenv("PHAROS_LOG_LEVEL") == null) {
+        boolean logs = mayStartServer(args) || (args.length > 0 && args[0].equals("push"));
+        if (!logs && System.getenv("PHAROS_LOG_LEVEL") == null) {
             // Log lines would mix with a client command's output.
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
@@ -149,6 +150,7 @@ public final class Main {
                         .addSubcommand(new ResolveCommand())
                         .addSubcommand(new ElectCommand()));
         commands.put("console", ConsoleCommand::new);
+        commands.put("push", () -> new PushCommand(exit));
         commands.put("produce", ProduceCommand::new);
         commands.put("consume", ConsumeCommand::new);
         commands.put("topic", TopicCommand::new);

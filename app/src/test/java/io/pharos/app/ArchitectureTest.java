@@ -54,6 +54,7 @@ class ArchitectureTest {
                 "client",
                 "admin",
                 "console",
+                "push",
                 "app")) {
             assertThat(CLASSES)
                     .as(module)
@@ -94,6 +95,8 @@ class ArchitectureTest {
                 .definedBy("io.pharos.admin..")
                 .layer("console")
                 .definedBy("io.pharos.console..")
+                .layer("push")
+                .definedBy("io.pharos.push..")
                 .layer("app")
                 .definedBy("io.pharos.app..")
                 .whereLayer("base")
@@ -126,6 +129,8 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers("base", "protocol", "remoting", "client")
                 .whereLayer("console")
                 .mayOnlyAccessLayers("base", "protocol", "remoting", "client", "admin")
+                .whereLayer("push")
+                .mayOnlyAccessLayers("base", "protocol", "remoting", "server", "client")
                 .whereLayer("app")
                 .mayNotBeAccessedByAnyLayer()
                 .check(CLASSES);
@@ -264,7 +269,11 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.pharos.server", "io.pharos.nameserver", "io.pharos.broker", "io.pharos.server.http..")
+                        "io.pharos.server",
+                        "io.pharos.nameserver",
+                        "io.pharos.broker",
+                        "io.pharos.push.internal",
+                        "io.pharos.server.http..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.pharos.server.http..")

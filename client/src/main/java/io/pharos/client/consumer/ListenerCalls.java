@@ -2,6 +2,7 @@ package io.pharos.client.consumer;
 
 import io.pharos.base.Scheduler;
 import io.pharos.client.internal.ClientContext;
+import io.pharos.client.internal.Postponed;
 import io.pharos.client.internal.QueuedCall;
 import io.pharos.client.internal.tracing.CallScope;
 import io.pharos.client.internal.tracing.Observer;
@@ -318,6 +319,9 @@ final class ListenerCalls {
             // The outcome no longer changes.
             Throwable cause = failure;
             ReceivedMessage first = messages.get(0);
+            if (cause instanceof Postponed) {
+                return Failure.retry(cause);
+            }
             if (cause != null && hasNotRun) {
                 if (failures.allows()) {
                     LOG.warn(

@@ -3,6 +3,7 @@ package io.pharos.client.consumer;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
+import io.pharos.client.internal.Postponed;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.internal.group.GetRetryStatus;
@@ -288,6 +289,12 @@ final class PopDelivery {
                 for (int i = popped.size() - 1; i >= 0; i--) {
                     unbatched.addFirst(popped.get(i));
                 }
+            } else if (failure.cause() instanceof Postponed postponed) {
+                String reason = postponed.getMessage();
+                returnInOrder(
+                        first,
+                        new Redelivery(postponed.delay(), false),
+                        reason == null ? ExtFields.EMPTY : report(first, reason));
             } else {
                 failed(first, failure);
             }
@@ -314,20 +321,30 @@ final class PopDelivery {
         }
 
         private void retry(PoppedMessage failed, Failure failure, Duration backoff, boolean counts) {
+            Duration delay = counts || settings.mode() == ConsumerSettings.Mode.ORDERED
+                    ? backoff
+                    : Outages.stretch(backoff, failed.message(), client.clock().wallMillis());
+            returnInOrder(
+                    failed,
+                    new Redelivery(delay, counts),
+                    report(failed, policy.rules().causeOf(failure.cause())));
+        }
+
+        private ExtFields report(PoppedMessage failed, @Nullable String cause) {
+            return RetryFields.ofFailure(
+                            failed.message().messageId(), cause, settings.mode() == ConsumerSettings.Mode.ORDERED)
+                    .build();
+        }
+
+        /** Returns a message to the group, so that the later ones of its run or its ordered queue do not overtake it. */
+        private void returnInOrder(PoppedMessage message, Redelivery redelivery, ExtFields report) {
             if (isRun) {
                 giveBackRest();
             }
-            Duration delay = backoff;
             if (settings.mode() == ConsumerSettings.Mode.ORDERED) {
-                blocked.put(failed.message().queue(), new Redelivery(delay, counts));
-            } else if (!counts) {
-                delay = Outages.stretch(delay, failed.message(), client.clock().wallMillis());
+                blocked.put(message.message().queue(), redelivery);
             }
-            ExtFields.Builder report = RetryFields.ofFailure(
-                    failed.message().messageId(),
-                    policy.rules().causeOf(failure.cause()),
-                    settings.mode() == ConsumerSettings.Mode.ORDERED);
-            redeliver(failed, new Redelivery(delay, counts), report.build());
+            redeliver(message, redelivery, report);
         }
 
         private void redeliver(PoppedMessage message, Redelivery redelivery, ExtFields failure) {

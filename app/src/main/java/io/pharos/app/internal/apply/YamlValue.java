@@ -24,11 +24,11 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** A value of a YAML file that knows its line. Every fault becomes an {@link AdminException} with that line. */
-record YamlValue(String file, Node node, int line) {
+public record YamlValue(String file, Node node, int line) {
     private static final int MAX_CHARS = 64 << 20;
 
     /** Empty for a file without content. */
-    static Optional<YamlValue> parse(String file, String text) {
+    public static Optional<YamlValue> parse(String file, String text) {
         try {
             LoadSettings settings = LoadSettings.builder()
                     .setCodePointLimit(MAX_CHARS)
@@ -58,12 +58,12 @@ record YamlValue(String file, Node node, int line) {
         return mark.map(found -> found.getLine() + 1).orElse(1);
     }
 
-    AdminException invalid(String cause) {
+    public AdminException invalid(String cause) {
         return AdminException.rejected(file + ", line " + line + ": " + cause);
     }
 
     /** Runs a check of this value, and adds the line number to its error. */
-    <T> T checked(Supplier<T> check) {
+    public <T> T checked(Supplier<T> check) {
         try {
             return check.get();
         } catch (RequestFailed refusal) {
@@ -85,7 +85,7 @@ record YamlValue(String file, Node node, int line) {
     }
 
     /** The members in their order, each with the line of its key. {@code <<} merges a mapping, or a list of them in which the first wins. */
-    Map<String, YamlValue> members() {
+    public Map<String, YamlValue> members() {
         Map<String, YamlValue> members = new LinkedHashMap<>();
         if (isEmpty()) {
             return members;
@@ -112,7 +112,7 @@ record YamlValue(String file, Node node, int line) {
     }
 
     /** The same, if there are no other keys than these. */
-    Map<String, YamlValue> members(String... known) {
+    public Map<String, YamlValue> members(String... known) {
         Map<String, YamlValue> members = members();
         members.forEach((key, value) -> {
             if (!List.of(known).contains(key)) {
@@ -125,7 +125,7 @@ record YamlValue(String file, Node node, int line) {
         return members;
     }
 
-    List<YamlValue> items() {
+    public List<YamlValue> items() {
         if (isEmpty()) {
             return List.of();
         }
@@ -138,7 +138,7 @@ record YamlValue(String file, Node node, int line) {
     }
 
     /** A list of at least one text, or one text with commas. */
-    List<String> texts() {
+    public List<String> texts() {
         List<String> texts = node instanceof ScalarNode
                 ? Stream.of(text().split(",", -1)).map(String::strip).toList()
                 : items().stream().map(YamlValue::text).toList();
@@ -148,7 +148,7 @@ record YamlValue(String file, Node node, int line) {
         return texts;
     }
 
-    String text() {
+    public String text() {
         if (!(node instanceof ScalarNode scalar) || scalar.getValue().isEmpty()) {
             throw invalid("a single value is expected");
         }
@@ -160,7 +160,7 @@ record YamlValue(String file, Node node, int line) {
                 .orElseThrow(() -> invalid("[" + Quoted.bounded(text()) + "] must be true or false"));
     }
 
-    int count() {
+    public int count() {
         if (!text().matches("[0-9]{1,9}")) {
             throw invalid("[" + Quoted.bounded(text()) + "] must be a whole number that is not negative");
         }

@@ -9,6 +9,8 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.NameServerFault;
 import io.pharos.base.Clock;
+import io.pharos.client.ClientBuilder;
+import io.pharos.client.PharosClient;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -107,6 +109,21 @@ public abstract class ClientCommand implements Callable<Integer> {
             admin.onNotice(output()::notice);
         }
         return admin;
+    }
+
+    /** A messaging client, which the caller closes. Its ids start with the name. */
+    protected final PharosClient client(String name) {
+        AdminConfig config = connection();
+        ClientBuilder builder = PharosClient.builder(String.join(";", config.nameServers()))
+                .name(name)
+                .requestTimeout(config.timeout());
+        if (config.tls() != null) {
+            builder.tls(config.tls());
+        }
+        if (config.credential() != null) {
+            builder.credentials(config.credential());
+        }
+        return builder.connect();
     }
 
     /** The other commands need the whole cluster's tables. */

@@ -1,10 +1,8 @@
 package io.pharos.app.internal.messaging;
 
 import io.pharos.admin.internal.cluster.Scope;
-import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.internal.cli.ClientCommand;
-import io.pharos.client.ClientBuilder;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.error.InvalidArgumentException;
@@ -23,7 +21,7 @@ abstract class MessagingCommand extends ClientCommand {
 
     @Override
     protected final int run() throws IOException, InterruptedException {
-        try (PharosClient client = connect()) {
+        try (PharosClient client = client("pharos-cli")) {
             return run(client);
         } catch (InvalidArgumentException invalid) {
             throw usage(String.valueOf(invalid.getMessage()));
@@ -52,19 +50,5 @@ abstract class MessagingCommand extends ClientCommand {
     /** Without a group, a consumer that stores no offsets. */
     final ConsumerBuilder consumer(PharosClient client, @Nullable String group) {
         return group == null ? client.consumer("TOOLS_CONSUMER").unregistered() : client.consumer(group);
-    }
-
-    private PharosClient connect() {
-        AdminConfig config = connection();
-        ClientBuilder builder = PharosClient.builder(String.join(";", config.nameServers()))
-                .name("pharos-cli")
-                .requestTimeout(config.timeout());
-        if (config.tls() != null) {
-            builder.tls(config.tls());
-        }
-        if (config.credential() != null) {
-            builder.credentials(config.credential());
-        }
-        return builder.connect();
     }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Carries the context of a trace in message properties. */
-final class TraceProperties {
+public final class TraceProperties {
     static final String PARENT = "traceparent";
 
     /** The version and the trace id in a W3C {@code traceparent}. */
@@ -17,7 +17,7 @@ final class TraceProperties {
     private TraceProperties() {}
 
     /** The gRPC API has a field of its own for the {@code traceparent}. */
-    static @Nullable String read(ReceivedMessage message, String key) {
+    public static @Nullable String read(ReceivedMessage message, String key) {
         return message.property(key)
                 .or(() -> key.equals(PARENT) ? message.property("TRACE_CONTEXT") : Optional.empty())
                 .orElse(null);
