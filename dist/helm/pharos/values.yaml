@@ -123,6 +123,13 @@ console:
     # Or the addresses of a proxy elsewhere. Every process at one of them can claim any name.
     addresses: []
 
+push:
+  # Runs 'pharos push'. The Secret has the key push.yaml, and the files that it names. Changes need no restart.
+  secret: ""
+  replicas: 2
+  # Keep it above the longest timeout of a target.
+  terminationGracePeriodSeconds: 60
+
 apply:
   # The text of a file for 'pharos apply', which runs after each install and upgrade: --set-file apply.file=cluster.yaml
   file: ""

@@ -7,6 +7,7 @@ import io.pharos.base.Clock;
 import io.pharos.client.PharosClient;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Arguments;
+import io.pharos.protocol.auth.Credential;
 import io.pharos.push.internal.Pusher;
 import io.pharos.push.internal.SigningSecret;
 import io.pharos.push.internal.Target;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,25 +82,33 @@ final class PushCommand extends ClientCommand {
         if (wrongAddress.isPresent()) {
             return fail(wrongAddress.get());
         }
-        try (PharosClient client = client("pharos-push");
-                Pusher pusher = new Pusher(client, Clock.system())) {
-            if (metrics != null) {
-                pusher.serveMetrics(ConsoleAddress.parse(METRICS, metrics, commandLine()), METRICS);
-            }
-            ServerRun run = new ServerRun(commandLine().getOut(), commandLine().getErr(), exit);
-            run.stopOnSignal(() -> {
-                pusher.close();
-                return 0;
-            });
-            pusher.run(targets);
-            // A pipe can be read only once.
-            if (file == null || !Files.isRegularFile(file)) {
-                return run.awaitExit();
-            }
-            TargetsWatcher watcher = new TargetsWatcher(file, targets, pusher::run);
-            while (true) {
-                TimeUnit.SECONDS.sleep(1);
-                pusher.setFileValid(watcher.poll());
+        AtomicReference<@Nullable Pusher> running = new AtomicReference<>();
+        new ServerRun(commandLine().getOut(), commandLine().getErr(), exit).stopOnSignal(() -> {
+            Optional.ofNullable(running.get()).ifPresent(Pusher::close);
+            return 0;
+        });
+        // A pipe can be read only once.
+        TargetsWatcher watcher =
+                new TargetsWatcher(file != null && Files.isRegularFile(file) ? this::targets : () -> targets, targets);
+        while (true) {
+            Credential credential = connection().credential();
+            try (PharosClient client = client("pharos-push");
+                    Pusher pusher = new Pusher(client, Clock.system())) {
+                running.set(pusher);
+                if (metrics != null) {
+                    pusher.serveMetrics(ConsoleAddress.parse(METRICS, metrics, commandLine()), METRICS);
+                }
+                pusher.run(watcher.targets());
+                // A client keeps its credential, so a rotated one needs a new client.
+                while (credential == null
+                        || credential.matches(
+                                Objects.requireNonNull(connection().credential()))) {
+                    TimeUnit.SECONDS.sleep(1);
+                    if (watcher.poll()) {
+                        pusher.run(watcher.targets());
+                    }
+                    pusher.setFileValid(watcher.isValid());
+                }
             }
         }
     }

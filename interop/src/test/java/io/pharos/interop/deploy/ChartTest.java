@@ -177,6 +177,20 @@ class ChartTest {
     }
 
     @Test
+    void pushRunsWithTheFileOfItsSecret() {
+        assertThat(helm.render("--set=push=null").toString()).doesNotContain("pharos-push");
+
+        List<Node> release = helm.render("--set=auth.secret=auth,push.secret=hooks");
+
+        Node deployment = Helm.find(release, "Deployment", "pharos-push");
+        assertThat(deployment.text("spec.replicas")).isEqualTo("2");
+        Node pod = deployment.at("spec.template.spec");
+        assertThat(pod.text("volumes.0.secret.secretName")).isEqualTo("hooks");
+        assertThat(pod.texts("containers.0.command"))
+                .contains("push", "--config=" + pod.text("containers.0.volumeMounts.0.mountPath") + "/push.yaml");
+    }
+
+    @Test
     void teamLoginsNeedNoUsersFile() {
         List<Node> release = helm.render("--set=auth.secret=auth,console.clusterUsers=true,console.proxy=null");
 

@@ -69,6 +69,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             description = "Shows this help.")
     boolean help;
 
+    private @Nullable AdminConfig resolved;
     private @Nullable AdminClient admin;
     private @Nullable Roster members;
 
@@ -96,7 +97,10 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** The validated connection options. */
     protected final AdminConfig connection() {
-        return connection.resolve(environment().variables());
+        if (resolved == null) {
+            resolved = connection.resolve(environment().variables());
+        }
+        return resolved;
     }
 
     /** A client that is closed when the command ends. */

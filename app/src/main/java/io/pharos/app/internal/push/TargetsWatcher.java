@@ -2,9 +2,8 @@ package io.pharos.app.internal.push;
 
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.push.internal.Target;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,41 +14,52 @@ import org.slf4j.LoggerFactory;
 public final class TargetsWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(TargetsWatcher.class);
 
-    private final Path file;
-    private final Consumer<List<Target>> onChange;
+    private final Supplier<List<Target>> reader;
+    private List<Target> targets;
     private Content previous;
     private Content accepted;
 
     /** It has either targets or an error. */
     private record Content(List<Target> targets, String error) {}
 
-    /** {@code running} are the targets that the file had at the start. */
-    public TargetsWatcher(Path file, List<Target> running, Consumer<List<Target>> onChange) {
-        this.file = file;
-        this.onChange = onChange;
-        previous = new Content(running, "");
+    /** {@code first} is what the reader has returned at the start. */
+    public TargetsWatcher(Supplier<List<Target>> reader, List<Target> first) {
+        this.reader = reader;
+        targets = first;
+        previous = new Content(first, "");
         accepted = previous;
     }
 
-    /** Reads the file. Returns false while it has an error, and the earlier targets stay in use. */
+    /** Reads the file, and returns whether there are new {@link #targets}. */
     public boolean poll() {
         Content content = read();
-        if (content.equals(previous) && !content.equals(accepted)) {
-            accepted = content;
-            if (content.error.isEmpty()) {
-                LOG.info("file reloaded file=[{}] targets=[{}]", file, content.targets.size());
-                onChange.accept(content.targets);
-            } else {
-                LOG.error("file not reloaded, the earlier targets stay in use reason=[{}]", content.error);
-            }
-        }
+        boolean isChange = content.equals(previous) && !content.equals(accepted);
         previous = content;
+        if (!isChange) {
+            return false;
+        }
+        accepted = content;
+        if (isValid()) {
+            LOG.info("file reloaded targets=[{}]", content.targets.size());
+            targets = content.targets;
+        } else {
+            LOG.error("file not reloaded, the earlier targets stay in use reason=[{}]", content.error);
+        }
+        return isValid();
+    }
+
+    /** Those of the last valid file. */
+    public List<Target> targets() {
+        return targets;
+    }
+
+    public boolean isValid() {
         return accepted.error.isEmpty();
     }
 
     private Content read() {
         try {
-            return new Content(TargetsFile.read(file), "");
+            return new Content(reader.get(), "");
         } catch (AdminException invalid) {
             return new Content(List.of(), String.valueOf(invalid.getMessage()));
         }
