@@ -13,6 +13,8 @@ import io.pharos.broker.dedup.internal.feature.DedupFeature;
 import io.pharos.broker.delay.DelayedMessages;
 import io.pharos.broker.delay.internal.WaitingDelays;
 import io.pharos.broker.delay.internal.feature.DelaysFeature;
+import io.pharos.broker.expiry.internal.ExpiredLetters;
+import io.pharos.broker.expiry.internal.feature.ExpiryFeature;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.frontend.internal.TraceWriter;
 import io.pharos.broker.frontend.internal.feature.FrontEndFeature;
@@ -28,6 +30,7 @@ import io.pharos.broker.handler.internal.feature.ProgressFeature;
 import io.pharos.broker.handler.internal.feature.RepairFeature;
 import io.pharos.broker.handler.internal.feature.SettingsFeature;
 import io.pharos.broker.handler.internal.feature.StallsFeature;
+import io.pharos.broker.hold.internal.feature.HoldsFeature;
 import io.pharos.broker.lane.internal.LaneConsumers;
 import io.pharos.broker.lane.internal.LaneCopies;
 import io.pharos.broker.lane.internal.LaneOffsets;
@@ -82,6 +85,7 @@ import io.pharos.broker.usage.internal.feature.ActivityFeature;
 import io.pharos.broker.usage.internal.feature.UsageFeature;
 import io.pharos.broker.wayback.internal.feature.UnreadBatches;
 import io.pharos.broker.wayback.internal.feature.WayBackFeature;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.migration.MigrationStatus.Pops;
 import io.pharos.remoting.RemotingServer;
 import io.pharos.server.AccessSetup;
@@ -156,12 +160,12 @@ final class BrokerFeatures {
         Topics topics = features.add(new TopicsFeature(context, storage)).table();
         var retention = features.add(new RetentionFeature(context, storage, topics, threads.retention()));
         var tier = features.add(new TierFeature(context, storage, retention, threads.tier()));
-        var usage =
-                features.add(new UsageFeature(context, store, topics, retention.policy(), tier, threads.verifying()));
+        var usage = features.add(new UsageFeature(context, store, topics, retention, tier, threads.verifying()));
         var rights = features.add(new AccessFeature(context, storage, users, access, threads.lookups()));
         Groups groups =
                 features.add(new GroupsFeature(context, storage.state())).table();
         var offsets = features.add(new OffsetsFeature(context, storage, topics, groups));
+        features.add(new HoldsFeature(storage, topics, groups, offsets.table(), retention.policy(), context.clock()));
         var delays = features.add(new DelaysFeature(context, storage, topics, threads.delaying()))
                 .messages();
         Statistics stats =
@@ -177,7 +181,8 @@ final class BrokerFeatures {
         var clients = features.add(new ClientsFeature(
                 context, storage, state.topics, state.groups, threads.creating(), this::afterPendingEvents));
         var queues = new GroupQueues(store, state.letters.dropped());
-        var lanes = new LaneQueues(queues, storage, state.groups, clients.locks()::isAnyHeld);
+        var expiry = features.add(new ExpiryFeature(context, storage, state.topics, state.groups, queues));
+        var lanes = new LaneQueues(expiry.queues(), storage, state.groups, clients.locks()::isAnyHeld);
         var ordered = new OrderedQueues(
                 lanes, context, state.groups, clients.locks(), clients.lostLocks(), clients.registry(), storage.role());
         LongPolls polls = features.add(new QueuesFeature(context, ordered)).polls();
@@ -217,6 +222,9 @@ final class BrokerFeatures {
         features.add(new BatchesFeature(context, storage, state.topics));
         var send = features.add(new SendFeature(
                 context, store, state.topics, consumers.clients, state.stats, timers.timers()::trySchedule));
+        features.add(broker -> broker.extend(
+                ExpiredLetters.class,
+                (group, record) -> send.retrying().deadLetter(group, record, TimeToLive.CAUSE, threads.creating())));
         return new Sends(timers, transactions, send);
     }
 
@@ -264,6 +272,7 @@ final class BrokerFeatures {
                         consumers.progress.lag(),
                         state.letters.dropped(),
                         new LaneTraces(consumers.lanes),
+                        features.feature(ExpiryFeature.class).queues().traces(),
                         consumers.pull.filters(),
                         context.clock()),
                 traces,
@@ -337,8 +346,7 @@ final class BrokerFeatures {
         var earlier = new EarlierRetries(
                 pops.service(), state.stats.failures().recent(), state.offsets.ages(context.clock()));
         features.add(new StallsFeature(context, storage.role(), repairs, earlier));
-        features.add(new LossesFeature(
-                storage, features.feature(RetentionFeature.class).policy(), repairs, context.clock()));
+        features.add(new LossesFeature(storage, features.feature(RetentionFeature.class), repairs, context.clock()));
     }
 
     private void addOperations(State state, Consumers consumers, Pops pops, Promotion promotion) throws IOException {

@@ -13,6 +13,7 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.OpenReplication;
@@ -21,6 +22,7 @@ import io.pharos.protocol.message.SysFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,6 +111,24 @@ class FeatureLevelTest {
         connectSlave(Build.CURRENT);
         assertThat(rig.ask(request).code()).isZero();
         assertThat(level()).isEqualTo(6);
+    }
+
+    @Test
+    void expiryAndHoldsAreRefusedBesideAnOldSlave() throws Exception {
+        List<Request> requests = List.of(
+                BatchTopicsTest.topic("Codes", "message.ttl=1m"),
+                BatchTopicsTest.topic("Orders", "keep.groups=g", "keep.max.age=30d"),
+                new CreateGroup(GroupConfig.of("g").withAttributes(Map.of("ttl.dead.letter", "true"))));
+        connectSlave(new Build("1.4.0", 7));
+        for (Request request : requests) {
+            assertThat(rig.ask(request).remark()).contains("not set", "needs feature level 8");
+        }
+
+        connectSlave(Build.CURRENT);
+        for (Request request : requests) {
+            assertThat(rig.ask(request).code()).isZero();
+        }
+        assertThat(level()).isEqualTo(8);
     }
 
     @Test

@@ -92,15 +92,18 @@ final class PullReader {
         TagFilter byTags = tags.isAll() ? TagFilter.ALL : tags;
         TagFilter filter = tags.isSql() ? filters.forRead(request.topic(), tags::sqlFor) : byTags;
         LongPredicate skipped = tags.skipped();
-        return new QueueRead(
-                request.topic(),
-                request.queueId(),
-                offset,
-                maxMessages(request),
-                maxBytes(request),
-                skipped == null ? filter : new SkippingFilter(filter, skipped),
-                request.consumerGroup(),
-                false);
+        QueueRead read = new QueueRead(
+                        request.topic(),
+                        request.queueId(),
+                        offset,
+                        maxMessages(request),
+                        maxBytes(request),
+                        skipped == null ? filter : new SkippingFilter(filter, skipped))
+                .by(request.consumerGroup(), false);
+        // The tools show every stored message.
+        return request.consumerGroup().equals(Pulling.TOOLS_GROUP)
+                ? read
+                : read.receivedBy(request.consumerGroup(), Long.MAX_VALUE);
     }
 
     static int maxBytes(PullMessage request) {

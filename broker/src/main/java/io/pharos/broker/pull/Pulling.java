@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Pulling implements ArrivalListener {
     private static final Duration EARLY_CHECK_PERIOD = Duration.ofMillis(250);
-    private static final String TOOLS_GROUP = "TOOLS_CONSUMER";
+    static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 
     /** Set by Apache RocketMQ's lite pull consumers. Those of 4.9 send it in an ordinary pull. */
     private static final int LITE_PULL_FLAG = 0x10;

@@ -3,6 +3,7 @@ package io.pharos.broker.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.topic.internal.parking.Parking;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
@@ -17,7 +18,8 @@ final class RetryProperties {
             MessageProperties.TRACE,
             MessageProperties.REGION,
             MessageProperties.CLUSTER,
-            MessageProperties.ORIGIN_ID);
+            MessageProperties.ORIGIN_ID,
+            TimeToLive.START);
 
     /** A dead letter does not wait, so it can also do without these. What remains was stored before. */
     private static final List<String> OPTIONAL_WHEN_DEAD = List.of(

@@ -19,6 +19,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.backoff.RetryBackoff;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.retry.FailureCause;
@@ -239,6 +240,18 @@ public final class Retrying {
         return sendBack(new Failed(request, ExtFields.EMPTY, RetryPolicy.DEFAULT, host, creating), false);
     }
 
+    /** The same for a record that has not failed, with the cause. Does not block. Not part of the public API. */
+    public CompletionStage<Reply> deadLetter(String group, MessageRecord record, String cause, Executor creating) {
+        SendBack request = new SendBack(record.physicalOffset(), group, -1, null, null, false, null);
+        Failed failed = new Failed(
+                request,
+                ExtFields.of(RetryFields.CAUSE, cause),
+                RetryPolicy.DEFAULT,
+                settings.host().address(),
+                creating);
+        return sendBack(failed, record, record.reconsumeTimes() - 1, true);
+    }
+
     private CompletionStage<Reply> sendBack(Failed failed, MessageRecord record, int retries, boolean dead) {
         String group = failed.request.group();
         String name = (dead ? Names.DEAD_LETTERS : Names.RETRY) + group;
@@ -266,6 +279,7 @@ public final class Retrying {
 
     private CompletionStage<Reply> storeLetter(Failed failed, MessageRecord record, TopicConfig target, int retries) {
         Map<String, String> properties = retryProperties(record);
+        TimeToLive.clear(properties);
         properties.put(MessageProperties.DELAY, "0");
         String cause = failed.header.get(RetryFields.CAUSE);
         if (cause != null) {
@@ -280,6 +294,7 @@ public final class Retrying {
         // A full disk refuses a retry, which would wait for space, so that the client repeats it instead.
         StoreResponses.checkWritable(store);
         Map<String, String> properties = retryProperties(record);
+        TimeToLive.carryOver(record, properties);
         DelayLevels levels = store.settings().delays();
         int level = failed.request.delayLevel() > 0 ? failed.request.delayLevel() : RetryDelays.FIRST_LEVEL + retries;
         RetryBackoff backoff = failed.request.delayLevel() > 0 ? null : failed.policy.backoff();

@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.pop.UnorderedRead;
@@ -37,6 +38,7 @@ final class GroupAttributes {
         allowed.put(LiteGroup.BIND_TOPIC, Set.of(parent));
         allowed.put(UnorderedRead.CHECK_ATTRIBUTE, Set.of("true", "false"));
         allowed.put(GroupPause.ATTRIBUTE, Set.of("true", "false"));
+        allowed.put(TimeToLive.DEAD_LETTER_ATTRIBUTE, Set.of("true", "false"));
         allowed.put(LiteGroup.MODEL, Set.of("Shared", "Exclusive"));
         allowed.put(LiteGroup.RESET_ON_EVICTION, Set.of("true", "false"));
         allowed.put(LiteGroup.RESET_ON_UNSUBSCRIBE, Set.of("true", "false"));

@@ -62,7 +62,9 @@ public record TraceEvent(
         REPORTED,
         /** A trace record that cannot be read. */
         MALFORMED,
-        UNKNOWN;
+        UNKNOWN,
+        /** Its time to live has passed, so the group does not receive it. */
+        EXPIRED;
 
         /** Its name on the wire and in output. */
         public String text() {

@@ -55,6 +55,11 @@ public interface QueueSource {
         return wallMillis;
     }
 
+    /** Whether a read of a topic may skip messages whose time to live has passed. */
+    default boolean mayExpire(String topic) {
+        return false;
+    }
+
     /** Whether a read of a topic may have to stop before a message, even one that its filter rejects. */
     default boolean hasBarriers(String topic) {
         return false;

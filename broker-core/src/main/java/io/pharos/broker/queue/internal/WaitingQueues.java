@@ -77,4 +77,9 @@ public abstract class WaitingQueues implements QueueSource {
     public long expiryMillis(long wallMillis) {
         return stored.expiryMillis(wallMillis);
     }
+
+    @Override
+    public boolean mayExpire(String topic) {
+        return stored.mayExpire(topic);
+    }
 }

@@ -81,7 +81,17 @@ record OwnViews(String user, boolean isForChange, Predicate<Resource> isVisible)
                     .filter(topic -> hasTopic(topic.name()))
                     .toList();
             return new StorageStatus(
-                            all.nowMillis(), all.retentionHours(), 0, -1, own.size(), all.clockJumpMillis(), null, own)
+                            all.nowMillis(),
+                            all.retentionHours(),
+                            0,
+                            -1,
+                            own.size(),
+                            all.clockJumpMillis(),
+                            null,
+                            own,
+                            all.holds().stream()
+                                    .filter(hold -> hasTopic(hold.topic()))
+                                    .toList())
                     .encode();
         }
         return request instanceof GetInventory ? reduce(GetInventory.Answer.decode(body)) : reduceList(request, body);

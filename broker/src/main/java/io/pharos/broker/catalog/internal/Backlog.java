@@ -215,7 +215,7 @@ final class Backlog {
     Stream<Key> retentions() {
         return items.keySet().stream()
                 .filter(key -> key.kind() == CatalogKind.TOPIC)
-                .filter(key -> merged(key).stampOf(RETENTION) > catalog.get(key).stampOf(RETENTION));
+                .filter(key -> ChangeTag.mayKeepLonger(merged(key)::stampOf, catalog.get(key)::stampOf));
     }
 
     /** A line for each entry that the broker has refused. */

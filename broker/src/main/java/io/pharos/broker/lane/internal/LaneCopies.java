@@ -9,6 +9,7 @@ import io.pharos.broker.storage.internal.RecordScan;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.topic.Topics;
 import io.pharos.broker.topic.internal.parking.Parking;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
@@ -36,6 +37,7 @@ public record LaneCopies(StorageFeature storage, Topics topics, OwedMessages owe
             MessageProperties.TRACE,
             MessageProperties.REGION,
             MessageProperties.CLUSTER,
+            TimeToLive.START,
             MessageProperties.RETRY_TOPIC);
 
     /** Copies the selected messages of a batch at the start of a range. Returns the offset after the batch. */
@@ -89,6 +91,7 @@ public record LaneCopies(StorageFeature storage, Topics topics, OwedMessages owe
         boolean hasFailed = topic.startsWith(Names.DEAD_LETTERS)
                 || record.topic().startsWith(Names.RETRY)
                 || Parking.holdsWaitingMessages(record.topic());
+        TimeToLive.carryOver(record, properties);
         if (!hasFailed) {
             properties.put(MessageProperties.RETRY_TOPIC, record.topic());
             properties.put(MessageProperties.ORIGIN_ID, MessageId.text(record.storeHost(), record.physicalOffset()));

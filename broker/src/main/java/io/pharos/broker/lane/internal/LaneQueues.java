@@ -152,8 +152,7 @@ public final class LaneQueues extends WaitingQueues {
         }
 
         QueueRead filtered() {
-            return new QueueRead(
-                    read.topic(), read.queueId(), read.offset(), read.maxMessages(), read.maxBytes(), this);
+            return read.withFilter(this);
         }
 
         @Override

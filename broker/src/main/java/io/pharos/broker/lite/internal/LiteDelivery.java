@@ -39,6 +39,7 @@ final class LiteDelivery {
         final List<LitePopped.Delivery> found = new ArrayList<>();
         final List<Long> gone = new ArrayList<>();
         int examined;
+        int expired;
         boolean stalled;
         boolean unreadable;
         boolean throttled;
@@ -103,8 +104,7 @@ final class LiteDelivery {
             skip(name);
             return true;
         }
-        QueueRead read = new QueueRead(
-                name.offer.key().topic(), entry.queueId(), entry.queueOffset(), 1, MAX_BYTES, TagFilter.ALL);
+        QueueRead read = readOf(name, entry);
         try {
             ReadResult cached = context.source().readNow(read);
             if (cached != null) {
@@ -141,6 +141,18 @@ final class LiteDelivery {
         return true;
     }
 
+    /** A message does not expire while its lease lasts, or once it has used up its retries. */
+    private QueueRead readOf(Progress name, IndexEntry entry) {
+        Offer offer = name.offer;
+        QueueRead read =
+                new QueueRead(offer.key().topic(), entry.queueId(), entry.queueOffset(), 1, MAX_BYTES, TagFilter.ALL);
+        LiteLease lease = offer.lease();
+        boolean isHeld = lease != null
+                && name.next().offset() < offer.cursor()
+                && lease.visibleAt() > context.clock().wallMillis();
+        return isHeld || offer.exhausted() ? read : read.receivedBy(offer.key().group(), entry.queueOffset() + 1);
+    }
+
     private void accept(Progress name, IndexEntry entry, ReadResult read) {
         MessageRecord record =
                 read.messages() == 0 ? null : Records.of(read.buffers().get(0)).get(0);
@@ -159,6 +171,9 @@ final class LiteDelivery {
                 && read.status() != Found.Status.OFFSET_OVERFLOW_BADLY
                 && entry.queueOffset() < read.max();
         if (isReadable) {
+            boolean hasExpired = read.status() == Found.Status.NO_MATCHED_MESSAGE
+                    && context.source().mayExpire(name.offer.key().topic());
+            name.expired += hasExpired ? 1 : 0;
             skip(name);
         } else {
             // A record is confirmed a moment before its queue shows it.
@@ -215,6 +230,7 @@ final class LiteDelivery {
         List<Long> offsets =
                 name.found.stream().map(LitePopped.Delivery::offset).toList();
         long deleted = name.gone.size()
+                - name.expired
                 + to
                 - offer.cursor()
                 - offsets.stream().filter(offset -> offset >= offer.cursor()).count();

@@ -194,8 +194,7 @@ public final class OrderedQueues extends WaitingQueues {
         }
 
         QueueRead filtered() {
-            return new QueueRead(read.topic(), read.queueId(), read.offset(), read.maxMessages(), read.maxBytes(), this)
-                    .by(group, read.ordered());
+            return read.withFilter(this);
         }
 
         @Override

@@ -176,12 +176,12 @@ final class KeySelection {
     private boolean read(KeyQueue queue, long from, int count, Consumer<@Nullable MessageRecord> each)
             throws IOException {
         TagFilter filter = plan.filterFor(queue.name);
-        ReadResult found = plan.read(
+        ReadResult found = plan.readNew(
                 queue.name,
                 from,
                 count,
                 filter == TagFilter.ALL ? filter : new Until(filter, from + count),
-                plan.pacer());
+                from + count);
         if (found == null || found.next() <= from) {
             return false;
         }

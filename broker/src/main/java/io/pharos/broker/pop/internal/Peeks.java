@@ -41,7 +41,8 @@ record Peeks(PopContext context) {
                                     PEEK_BYTES,
                                     TagFilter.ALL,
                                     due == null ? queue.group() : null,
-                                    false));
+                                    false,
+                                    new QueueRead.Receiver(null, due == null ? Long.MAX_VALUE : due.offset() + 1)));
                     reads.add(found);
                     bytes += found.bytes();
                     found.buffers().stream()

@@ -6,8 +6,6 @@ import io.pharos.broker.queue.internal.ReadPacer;
 import io.pharos.broker.queue.internal.ReadPermit;
 import io.pharos.broker.queue.internal.ReadResult;
 import io.pharos.protocol.broker.PopMessage;
-import io.pharos.protocol.frame.RequestFailed;
-import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
@@ -21,28 +19,17 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Selects the messages of one pop and leases them. Used by one thread at a time. */
 final class PopPlan {
-    private static final Logger LOG = LoggerFactory.getLogger(PopPlan.class);
     static final int MAX_BYTES = 1024 * 1024;
 
     /** A dead letter that could not be stored is tried again after this time. */
     private static final long DEAD_LETTER_LEASE_MILLIS = 30_000;
-
-    private static final Set<Integer> TRANSIENT_CODES = Set.of(
-            ResponseCode.SYSTEM_BUSY,
-            ResponseCode.SERVICE_NOT_AVAILABLE,
-            ResponseCode.FLUSH_DISK_TIMEOUT,
-            ResponseCode.FLUSH_SLAVE_TIMEOUT,
-            ResponseCode.SLAVE_NOT_AVAILABLE);
 
     private final PopContext context;
     private final Poll poll;
@@ -295,10 +282,7 @@ final class PopPlan {
                 }
                 continue;
             }
-            // A repeated attempt gets messages that the quota has counted already.
-            ReadResult found = bytes < MAX_BYTES
-                    ? read(key, lease.offset(), 1, TagFilter.ALL, offer.repeated() ? null : pacer, false)
-                    : null;
+            ReadResult found = bytes < MAX_BYTES ? readLeased(key, queue, offer, lease, verdict) : null;
             if (found == null) {
                 break;
             }
@@ -334,6 +318,23 @@ final class PopPlan {
         }
     }
 
+    /**
+     * Lanes decide only on new messages, and a leased one belongs to its group. A repeated attempt gets messages that the quota has counted
+     * already. Its messages do not expire, and neither does one that has used up its retries.
+     */
+    private @Nullable ReadResult readLeased(
+            GroupQueue key, PopQueue queue, PopQueue.Offer offer, Lease lease, Verdict verdict) throws IOException {
+        long offset = lease.offset();
+        boolean isSpared = offer.repeated() || (verdict == Verdict.DEAD_LETTER && !queue.hasRefusedDeadLetter(offset));
+        return read(
+                key,
+                offset,
+                1,
+                TagFilter.ALL,
+                offer.repeated() ? null : pacer,
+                read -> isSpared ? read : read.receivedBy(key.group(), offset + 1));
+    }
+
     private static @Nullable MessageRecord recordAt(ReadResult found, long offset) {
         MessageRecord first = found.messages() == 0
                 ? null
@@ -354,7 +355,7 @@ final class PopPlan {
             return;
         }
         TagFilter filter = filterFor(key);
-        ReadResult found = read(key, offer.next(), maxMessages - messages, filter, pacer);
+        ReadResult found = readNew(key, offer.next(), maxMessages - messages, filter, Long.MAX_VALUE);
         if (found == null || found.next() <= offer.next()) {
             return;
         }
@@ -414,23 +415,33 @@ final class PopPlan {
         try {
             return read(new QueueRead(
                             key.topic(), key.queueId(), last.next(), MessageStore.NO_COUNT_LIMIT, maxBytes, filter)
-                    .by(key.group(), poll.request().ordered()));
+                    .by(key.group(), poll.request().ordered())
+                    .receivedBy(key.group(), Long.MAX_VALUE));
         } catch (IOException unreadable) {
             // The messages before it are delivered. The next pop starts here, and reports the failure.
             return null;
         }
     }
 
-    /** Null if this thread may not wait for the disk, or if the group must wait for its quota. */
+    /** Null if this thread may not wait for the disk, or if the group must wait for its quota. No message from {@code end} on expires. */
     @Nullable
-    ReadResult read(GroupQueue key, long offset, int max, TagFilter filter, @Nullable ReadPacer limits)
-            throws IOException {
-        return read(key, offset, max, filter, limits, true);
+    ReadResult readNew(GroupQueue key, long offset, int max, TagFilter filter, long end) throws IOException {
+        return read(
+                key,
+                offset,
+                max,
+                filter,
+                pacer,
+                read -> read.by(key.group(), poll.request().ordered()).receivedBy(key.group(), end));
     }
 
-    /** Lanes decide only on new messages. A leased one belongs to its group. */
     private @Nullable ReadResult read(
-            GroupQueue key, long offset, int max, TagFilter filter, @Nullable ReadPacer limits, boolean isNew)
+            GroupQueue key,
+            long offset,
+            int max,
+            TagFilter filter,
+            @Nullable ReadPacer limits,
+            UnaryOperator<QueueRead> purpose)
             throws IOException {
         ReadPermit permit =
                 ReadPermit.take(limits, context.source(), new QueueName(key.topic(), key.queueId()), offset, max);
@@ -447,7 +458,7 @@ final class PopPlan {
                 filter);
         ReadResult found = null;
         try {
-            found = read(isNew ? read.by(key.group(), poll.request().ordered()) : read);
+            found = read(purpose.apply(read));
             return found;
         } finally {
             permit.settle(found);
@@ -474,39 +485,10 @@ final class PopPlan {
         PopChange.Terms terms = new PopChange.Terms(ownPopTime, nowMillis + DEAD_LETTER_LEASE_MILLIS, 0);
         String host = poll.consumer().host();
         context.attempts().givenUp(new Attempts.Key(key, lease.offset()), lease.popTime());
-        CompletableFuture<?> unused = reserve(
-                        queue, offer, new PopChange.Redeliver(key, offsets, nowMillis, false, terms))
-                .thenCompose(leased -> !leased
-                        ? CompletableFuture.completedFuture(false)
-                        : context.rules()
-                                .deadLetter(key.group(), physicalOffset, host)
-                                .thenCompose(
-                                        stored -> context.log().commit(new PopChange.Ack(key, offsets, ownPopTime))))
-                .whenComplete((acknowledged, failure) -> {
-                    if (failure == null) {
-                        wakeUp.run();
-                        return;
-                    }
-                    if (isPermanent(failure)) {
-                        // Only a consumer can end this message, so it must not stay hidden and block its queue.
-                        queue.deadLetterRefused(lease.offset());
-                        CompletableFuture<?> unusedReturn = context.log()
-                                .commit(new PopChange.Extend(key, lease.offset(), ownPopTime, nowMillis, true))
-                                .thenRun(wakeUp);
-                    }
-                    if (context.setup().logLimiter().allows()) {
-                        LOG.warn(
-                                "dead letter not stored, will retry queue=[{}] offset=[{}] reason=[{}]",
-                                key,
-                                lease.offset(),
-                                failure.getMessage());
-                    }
-                });
-    }
-
-    private static boolean isPermanent(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof RequestFailed refusal && !TRANSIENT_CODES.contains(refusal.code());
+        CompletableFuture<Boolean> leased =
+                reserve(queue, offer, new PopChange.Redeliver(key, offsets, nowMillis, false, terms));
+        new PendingLetter(context, key, queue, lease.offset(), ownPopTime, wakeUp)
+                .store(leased, physicalOffset, host, nowMillis);
     }
 
     /** Adds a change that reserves nothing. */

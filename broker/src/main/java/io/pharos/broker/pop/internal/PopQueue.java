@@ -393,6 +393,10 @@ final class PopQueue {
         return refusedDeadLetters.remove(offset);
     }
 
+    synchronized boolean hasRefusedDeadLetter(long offset) {
+        return refusedDeadLetters.contains(offset);
+    }
+
     synchronized @Nullable Lease lease(long offset) {
         return leases.find(offset);
     }

@@ -60,6 +60,10 @@ public final class RetentionPolicy implements TopicExpiry {
         longestHours = topicsByHours.isEmpty() ? 0 : topicsByHours.lastKey();
     }
 
+    public boolean hasTier() {
+        return hasTier;
+    }
+
     /** The broker's {@code fileReservedTime}. */
     public long brokerMillis() {
         return brokerMillis.getAsLong();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pharos.broker.client.ConsumerGroup;
 import io.pharos.broker.client.Member;
 import io.pharos.broker.client.internal.ReadPositions;
+import io.pharos.broker.expiry.internal.ExpiryTraces;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.lane.internal.LaneTraces;
 import io.pharos.broker.offset.Offsets;
@@ -91,6 +92,10 @@ record GroupStates(Tracer.Sources sources) {
 
     private State ofOwner(String group, String topic, MessageRecord record) {
         State state = byPosition(group, topic, record);
+        ExpiryTraces.Outcome expired = sources.expiry().explain(group, record, state.kind);
+        if (expired != null) {
+            return new State(expired.kind(), expired.detail());
+        }
         return state.kind == Kind.PENDING && sources.paused().contains(group)
                 ? state.plus("the group is paused")
                 : state;

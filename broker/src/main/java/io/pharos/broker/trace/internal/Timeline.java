@@ -9,6 +9,8 @@ import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.TraceEvent;
 import io.pharos.protocol.extension.TraceEvent.Kind;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
+import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
@@ -243,7 +245,12 @@ final class Timeline {
     /** Returns the state if this is the last copy. */
     private GroupStates.State addCopy(String group, MessageRecord copy, boolean isRelease) {
         if (copy.topic().startsWith(Names.DEAD_LETTERS)) {
-            add(Kind.DEAD, copy.storeMillis(), group, "moved to " + copy.topic());
+            boolean hasExpired = property(copy, FailureCause.PROPERTY).equals(TimeToLive.CAUSE);
+            add(
+                    Kind.DEAD,
+                    copy.storeMillis(),
+                    group,
+                    "moved to " + copy.topic() + (hasExpired ? ", because it had expired" : ""));
             return states.ofDeadLetter(copy);
         }
         if (Parking.holdsWaitingMessages(copy.topic())) {

@@ -2,6 +2,7 @@ package io.pharos.broker.trace.internal;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.client.Clients;
+import io.pharos.broker.expiry.internal.ExpiryTraces;
 import io.pharos.broker.filter.internal.SqlFilters;
 import io.pharos.broker.lane.internal.LaneTraces;
 import io.pharos.broker.lite.internal.LiteProgress;
@@ -58,6 +59,7 @@ public final class Tracer {
             GroupLag lag,
             DroppedLetters dropped,
             LaneTraces lanes,
+            ExpiryTraces expiry,
             SqlFilters filters,
             Clock clock) {}
 

@@ -1,7 +1,9 @@
 package io.pharos.broker.usage.internal;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.retention.internal.Holds;
 import io.pharos.broker.retention.internal.RetentionPolicy;
+import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.tier.internal.TierStatus;
 import io.pharos.broker.tier.internal.feature.TierFeature;
 import io.pharos.broker.topic.Topics;
@@ -18,6 +20,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +32,15 @@ public final class StorageReport {
     private final MessageStore store;
     private final Topics topics;
     private final RetentionPolicy retention;
+    private final Supplier<Holds> holds;
     private final TierFeature tier;
     private final Clock clock;
 
-    public StorageReport(MessageStore store, Topics topics, RetentionPolicy retention, TierFeature tier, Clock clock) {
+    public StorageReport(MessageStore store, Topics topics, RetentionFeature retention, TierFeature tier, Clock clock) {
         this.store = store;
         this.topics = topics;
-        this.retention = retention;
+        this.retention = retention.policy();
+        holds = retention::holds;
         this.tier = tier;
         this.clock = clock;
     }
@@ -64,7 +69,10 @@ public final class StorageReport {
                 measured.size(),
                 store.expiry().clockJumpMillis(),
                 tierStatus(tierOnly.values().stream().mapToLong(Long::longValue).sum()),
-                measured.stream().limit(maxTopics).toList());
+                measured.stream().limit(maxTopics).toList(),
+                holds.get().report().stream()
+                        .filter(hold -> topic == null || hold.topic().equals(topic))
+                        .toList());
     }
 
     private Collection<TopicConfig> selected(@Nullable String topic, int maxTopics) {

@@ -487,6 +487,7 @@ export const chinese = {
     "Resume at": "重置到",
     "Resume writes": "恢复写入",
     "Retained messages": "保留的消息数",
+    expired: "已过期",
     retried: "已重试",
     Retries: "重试次数",
     Role: "角色",

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,10 @@ public record ChangeTag(
 
     public static final String READ_QUEUES = "readQueueNums";
     public static final String RETENTION = ATTRIBUTE + ReserveTime.ATTRIBUTE;
+
+    /** The fields of a topic whose change may keep its messages longer. */
+    private static final List<String> KEEPING =
+            List.of(RETENTION, ATTRIBUTE + TopicHold.GROUPS_ATTRIBUTE, ATTRIBUTE + TopicHold.MAX_AGE_ATTRIBUTE);
 
     private static final long MAX_NOTE_LEAD_MILLIS = Duration.ofDays(365).toMillis();
     private static final int TIME_SHIFT = 16;
@@ -118,5 +124,10 @@ public record ChangeTag(
     public static @Nullable ChangeTag from(ExtFields header) {
         String json = header.get(FIELD);
         return json == null ? null : JsonMapper.STRICT.decode(FIELD, UTF_8.encode(json), ChangeTag.class);
+    }
+
+    /** Whether the first stamps of a topic's fields have a change that the second lack, and that may keep its messages longer. */
+    public static boolean mayKeepLonger(ToLongFunction<String> known, ToLongFunction<String> applied) {
+        return KEEPING.stream().anyMatch(field -> known.applyAsLong(field) > applied.applyAsLong(field));
     }
 }

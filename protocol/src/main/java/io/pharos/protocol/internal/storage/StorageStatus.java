@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param topicCount the measured topics that have messages or a retention; {@code topics} lists the largest
  * @param clockJumpMillis a jump of the wall clock that retention does not follow yet; negative for one back
  * @param tier null without tiered storage
+ * @param holds at most 1,000, those that keep most first
  */
 public record StorageStatus(
         long nowMillis,
@@ -26,7 +27,8 @@ public record StorageStatus(
         long topicCount,
         long clockJumpMillis,
         @Nullable Tier tier,
-        List<Topic> topics) {
+        List<Topic> topics,
+        List<Hold> holds) {
     private static final String WHAT = "storage status";
     private static final JsonMapper JSON = JsonMapper.LENIENT.with(Topic.class, Topic::read, JsonMapper.LENIENT::write);
 
@@ -93,6 +95,23 @@ public record StorageStatus(
                             topic.localBytes);
         }
     }
+
+    /**
+     * A group for which a topic keeps unread messages beyond their retention.
+     *
+     * @param topic may be one of the group's retry topics
+     * @param groupMissing whether the broker lacks the group, so that nothing is kept
+     * @param ageMillis of the oldest unread message
+     * @param logBytes the commit log from that message on, which all stays; 0 with tiered storage
+     */
+    public record Hold(
+            String group,
+            String topic,
+            boolean groupMissing,
+            long messages,
+            long ageMillis,
+            long maxAgeHours,
+            long logBytes) {}
 
     public byte[] encode() {
         return JSON.encode(this);

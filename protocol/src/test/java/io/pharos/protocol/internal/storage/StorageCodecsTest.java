@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -50,7 +51,18 @@ class StorageCodecsTest {
                     .limit(i % 4)
                     .toList();
             StorageStatus status = new StorageStatus(
-                    number(), number(), number(), number(), number(), number(), i % 3 == 0 ? null : tier, topics);
+                    number(),
+                    number(),
+                    number(),
+                    number(),
+                    number(),
+                    number(),
+                    i % 3 == 0 ? null : tier,
+                    topics,
+                    Collections.nCopies(
+                            i % 2,
+                            new StorageStatus.Hold(
+                                    text(), text(), random.nextBoolean(), number(), number(), number(), number())));
             VerifyTier.Answer answer = new VerifyTier.Answer(
                     number(),
                     number(),
@@ -70,5 +82,6 @@ class StorageCodecsTest {
         StorageStatus status = StorageStatus.decode(UTF_8.encode("{\"later\":{\"localBytes\":[1]},\"localBytes\":7}"));
 
         assertThat(status.localBytes()).isEqualTo(7);
+        assertThat(status.holds()).isEmpty();
     }
 }

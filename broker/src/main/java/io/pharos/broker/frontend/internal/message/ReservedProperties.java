@@ -1,6 +1,7 @@
 package io.pharos.broker.frontend.internal.message;
 
 import io.pharos.protocol.internal.keys.PopMode;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import java.util.Set;
 
@@ -29,6 +30,10 @@ public final class ReservedProperties {
 
     /** Whether clients do not receive it as a user property. */
     public static boolean isHidden(String name) {
-        return isReserved(name) || name.equals(MESSAGE_GROUP) || name.equals(TRACE_CONTEXT);
+        return isReserved(name)
+                || name.equals(MESSAGE_GROUP)
+                || name.equals(TRACE_CONTEXT)
+                || name.equals(TimeToLive.APPLIED)
+                || name.equals(TimeToLive.START);
     }
 }

@@ -3,6 +3,7 @@ package io.pharos.broker.handler.internal.feature;
 import io.pharos.base.internal.RemoteWaits;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.offset.internal.GroupLag;
+import io.pharos.broker.retention.internal.Holds;
 import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.group.GetGroupLag;
@@ -17,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +50,7 @@ final class LossScan {
 
     private final MessageStore store;
     private final RetentionPolicy retention;
+    private final Holds holds;
     private final GroupLag lag;
     private final Predicate<String> hasConsumers;
     private final SubscribedBacklog subscribed;
@@ -65,18 +68,22 @@ final class LossScan {
     LossScan(
             MessageStore store,
             RetentionPolicy retention,
+            Holds holds,
             GroupLag lag,
             Predicate<String> hasConsumers,
             SubscribedBacklog subscribed) {
         this.subscribed = subscribed;
         this.store = store;
         this.retention = retention;
+        this.holds = holds;
         this.lag = lag;
         this.hasConsumers = hasConsumers;
         nowMillis = store.expiry().cutoff(0).millis();
         lastSegment = store.expiry().lastSegmentStart();
         neededForSpace = store.expiry().soonDeletedForSpace();
-        waiting = store.expiry().waiting();
+        waiting = new HashMap<>(store.expiry().waiting());
+        // A hold has an end of its own, and another group must not rely on it.
+        holds.firstHeld().forEach((queue, offset) -> waiting.remove(new QueueKey(queue.topic(), queue.queueId())));
     }
 
     /** Checks the groups' backlogs in the selected topics. The most urgent come first. */
@@ -142,7 +149,7 @@ final class LossScan {
 
     private Optional<GetLosses.Backlog> riskOf(String group, String topic, List<Queue> owed, boolean isRunning)
             throws IOException {
-        long keepMillis = retention.readableMillis(topic);
+        long keepMillis = Math.max(retention.readableMillis(topic), holds.maxAgeMillis(group, topic));
         long leftMillis = Long.MAX_VALUE;
         boolean forSpace = false;
         for (Queue queue : owed) {

@@ -6,7 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.feature.internal.Contributions;
 import io.pharos.broker.feature.internal.Feature;
 import io.pharos.broker.feature.internal.Pool;
-import io.pharos.broker.retention.internal.RetentionPolicy;
+import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.group.GetLosses;
@@ -24,14 +24,14 @@ public final class LossesFeature implements Feature {
     private static final long SCRAPE_REUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final StorageFeature storage;
-    private final RetentionPolicy retention;
+    private final RetentionFeature retention;
     private final RepairFeature repairs;
     private final Clock clock;
 
     private GetLosses.Answer scraped = GetLosses.Answer.NONE;
     private long nextScanNanos;
 
-    public LossesFeature(StorageFeature storage, RetentionPolicy retention, RepairFeature repairs, Clock clock) {
+    public LossesFeature(StorageFeature storage, RetentionFeature retention, RepairFeature repairs, Clock clock) {
         this.storage = storage;
         this.retention = retention;
         this.repairs = repairs;
@@ -83,7 +83,8 @@ public final class LossesFeature implements Feature {
                 group -> popping.contains(group) || repairs.clients().registry().group(group) != null;
         return new LossScan(
                         storage.store(),
-                        retention,
+                        retention.policy(),
+                        retention.holds(),
                         repairs.progress().lag(),
                         hasConsumers,
                         new SubscribedBacklog(

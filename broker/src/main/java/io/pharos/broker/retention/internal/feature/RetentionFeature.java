@@ -13,6 +13,7 @@ import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.MemoryBudget;
 import io.pharos.broker.retention.internal.ClockCheck;
 import io.pharos.broker.retention.internal.Expirer;
+import io.pharos.broker.retention.internal.Holds;
 import io.pharos.broker.retention.internal.PendingChanges;
 import io.pharos.broker.retention.internal.Purger;
 import io.pharos.broker.retention.internal.RetentionChanges;
@@ -56,6 +57,7 @@ public final class RetentionFeature implements Feature {
     private final ExtensionPoint<Expirer.Leases> leases = new ExtensionPoint<>(Expirer.Leases.class);
     private final ExtensionPoint<ClockCheck> clockChecks = new ExtensionPoint<>(ClockCheck.class);
     private final ExtensionPoint<PendingChanges> pending = new ExtensionPoint<>(PendingChanges.class);
+    private final ExtensionPoint<Holds> holds = new ExtensionPoint<>(Holds.class);
     private final EventLoop thread;
 
     /** Creates the feature, which closes {@code thread} when the broker stops. */
@@ -81,7 +83,7 @@ public final class RetentionFeature implements Feature {
                 storage.store(),
                 storage.state(),
                 memory,
-                this::lowestLeases,
+                this::firstKept,
                 () -> clockChecks.all().stream().allMatch(ClockCheck::isConfirmed),
                 this::pendingTopics,
                 context.clock());
@@ -98,18 +100,32 @@ public final class RetentionFeature implements Feature {
     private Map<QueueKey, Long> leased() {
         Long since = storage.store().expiry().cutoff(LEASE_GRACE.toMillis()).millis();
         Map<QueueKey, Long> first = new HashMap<>();
-        lowestLeases(topics.all().keySet().stream().collect(Collectors.toMap(topic -> topic, topic -> since)))
+        firstKept(topics.all().keySet().stream().collect(Collectors.toMap(topic -> topic, topic -> since)))
                 .forEach((queue, offset) -> first.put(new QueueKey(queue.topic(), queue.queueId()), offset));
         return first;
     }
 
-    private Map<QueueName, Long> lowestLeases(Map<String, Long> millisByTopic) {
-        return leases.orElse(cutoffs -> Map.of()).lowestVisibleAfter(millisByTopic);
+    /** The leased messages, and those that wait for a group. */
+    private Map<QueueName, Long> firstKept(Map<String, Long> millisByTopic) {
+        Map<QueueName, Long> lowest =
+                new HashMap<>(leases.orElse(cutoffs -> Map.of()).lowestVisibleAfter(millisByTopic));
+        holds().firstHeld().forEach((queue, offset) -> lowest.merge(queue, offset, Math::min));
+        return lowest;
+    }
+
+    public Holds holds() {
+        return holds.orElse(Holds.NONE);
+    }
+
+    private void expire() {
+        holds().releaseOld();
+        expirer.run();
     }
 
     @Override
     public void contribute(Contributions broker) {
         broker.extensionPoint(leases);
+        broker.extensionPoint(holds);
         broker.extensionPoint(clockChecks);
         broker.extensionPoint(pending);
         broker.state(table);
@@ -151,7 +167,7 @@ public final class RetentionFeature implements Feature {
                             .map(Quoted::bounded)
                             .collect(Collectors.joining(",")));
         }
-        var unused = thread.every(PERIOD, expirer::run);
+        var unused = thread.every(PERIOD, this::expire);
     }
 
     public Purger purger() {
@@ -160,7 +176,7 @@ public final class RetentionFeature implements Feature {
 
     /** Checks the topics that are due, without the wait for the next period. */
     public CompletableFuture<Void> runDue() {
-        return CompletableFuture.runAsync(expirer::run, thread);
+        return CompletableFuture.runAsync(this::expire, thread);
     }
 
     public RetentionPolicy policy() {

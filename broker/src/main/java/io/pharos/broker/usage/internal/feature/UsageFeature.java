@@ -10,7 +10,7 @@ import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.feature.internal.Pool;
 import io.pharos.broker.feature.internal.StopStage;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
-import io.pharos.broker.retention.internal.RetentionPolicy;
+import io.pharos.broker.retention.internal.feature.RetentionFeature;
 import io.pharos.broker.tier.internal.TierStatus;
 import io.pharos.broker.tier.internal.TierVerification;
 import io.pharos.broker.tier.internal.feature.TierFeature;
@@ -57,7 +57,7 @@ public final class UsageFeature implements Feature {
             FeatureContext context,
             MessageStore store,
             Topics topics,
-            RetentionPolicy retention,
+            RetentionFeature retention,
             TierFeature tier,
             Executor verifying) {
         this.verifying = verifying;

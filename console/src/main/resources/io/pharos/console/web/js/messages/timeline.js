@@ -22,6 +22,7 @@ const events = () => ({
     held: ["info", t("held")],
     consumed: ["ok", t("consumed")],
     passed: ["plain", t("passed")],
+    expired: ["warn", t("expired")],
     retried: ["warn", t("retried")],
     dead: ["bad", t("dead letter")],
     reported: ["plain", t("reported")],
