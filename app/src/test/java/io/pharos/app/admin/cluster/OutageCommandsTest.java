@@ -65,7 +65,7 @@ class OutageCommandsTest {
 
     /** Workloads, and procedures that need another machine, region or tier. Their own tests stop servers. */
     private static final Pattern NOT_IN_THE_TABLE = Pattern.compile(
-            "console|produce|consume|perf .*|migrate|go-back|acl export"
+            "console|push|produce|consume|perf .*|migrate|go-back|acl export"
                     + "|(nameserver|controller|replica) (add|replace|retire)|(nameserver|controller) remove|mirror .*|storage verify");
 
     @TempDir
