@@ -9,10 +9,12 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.route.Names;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The operation backlog, which sums up the lag that each broker group reports. Thread-safe. */
 record Backlogs(BrokerCore core, Brokers brokers, ReadableBrokers readable) {
@@ -30,8 +32,13 @@ record Backlogs(BrokerCore core, Brokers brokers, ReadableBrokers readable) {
 
     /** A broker group that is down is left out, because consumers can still work on the others. */
     CompletableFuture<Response> backlog(Target target, HttpCaller caller) {
-        List<String> topics =
-                List.of(target.topic(), PopReceipt.storedTopic(target.group(), target.topic(), POP_RETRIES));
+        // Resent dead letters wait in the group's own retry topic until it pops, so they must start a worker too.
+        List<String> topics = Stream.of(
+                        target.topic(),
+                        Names.RETRY + target.group(),
+                        PopReceipt.storedTopic(target.group(), target.topic(), POP_RETRIES))
+                .distinct()
+                .toList();
         return readable.mastersOf(target.topic()).thenCompose(masters -> {
             List<CompletableFuture<Share>> shares = masters.keySet().stream()
                     .flatMap(brokerName -> topics.stream().map(topic -> query(brokerName, target, topic, caller)))
@@ -57,7 +64,7 @@ record Backlogs(BrokerCore core, Brokers brokers, ReadableBrokers readable) {
                 .filter(queue -> queue.state() != GetGroupLag.State.REMOVED)
                 .toList();
         boolean allResponded = shares.stream().allMatch(Share::hasResponded);
-        if (queues.isEmpty()) {
+        if (queues.stream().noneMatch(queue -> queue.topic().equals(topic))) {
             throw allResponded
                     ? new RequestFailed(ResponseCode.TOPIC_NOT_EXIST, "topic[" + topic + "] does not exist")
                     : ProblemCode.UNAVAILABLE.because("the broker groups of topic[" + topic + "] are down");

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.pharos.testcluster.BrokerNode;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Label;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -149,6 +150,10 @@ record ApiClient(String url, List<String> headers) {
                 .join();
     }
 
+    Reply backlog(String group, String topic) {
+        return call(Operation.BACKLOG, group, topic, new byte[0]).join();
+    }
+
     CompletableFuture<Reply> post(Operation operation, String group, String topic, String json) {
         return call(operation, group, topic, json.replace('\'', '"').getBytes(UTF_8));
     }
@@ -177,7 +182,7 @@ record ApiClient(String url, List<String> headers) {
                 });
     }
 
-    /** The sum of a metric's samples that have all these label values. */
+    /** The sum of a metric's samples that have all these label values. A histogram gives its count. */
     static double metric(BrokerNode node, String name, String... labelValues) {
         return node.server().core().metrics().registry().scrape().stream()
                 .filter(metric -> metric.getMetadata().getName().equals(name))
@@ -186,7 +191,9 @@ record ApiClient(String url, List<String> headers) {
                         point.getLabels().stream().map(Label::getValue).toList().containsAll(List.of(labelValues)))
                 .mapToDouble(point -> point instanceof GaugeSnapshot.GaugeDataPointSnapshot gauge
                         ? gauge.getValue()
-                        : ((CounterSnapshot.CounterDataPointSnapshot) point).getValue())
+                        : point instanceof HistogramSnapshot.HistogramDataPointSnapshot histogram
+                                ? histogram.getCount()
+                                : ((CounterSnapshot.CounterDataPointSnapshot) point).getValue())
                 .sum();
     }
 }

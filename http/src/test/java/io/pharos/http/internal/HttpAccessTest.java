@@ -187,7 +187,31 @@ class HttpAccessTest {
                     .refused(ACCESS_DENIED)
                     .storedNothing();
             reader.recall("reader", handle).refused(ACCESS_DENIED);
+            reader.backlog("workers", "writer").refused(ACCESS_DENIED);
+            writer.batch("writer", "{'text':'x','key':'k'}", "{'text':'y','key':'k'}")
+                    .ok();
             assertThat(reader.receive("workers", "reader", "").messages()).isEmpty();
+        }
+    }
+
+    @Test
+    void backlogNeedsTheRightToGetAndHealthNeedsNoUser() {
+        addUser("scaler", Map.of(), AclEntry.allow("Topic:scaler", AclAction.GET));
+        List<AclEntry> rights =
+                List.of(AclEntry.allow("Topic:scaler", AclAction.GET), AclEntry.allow("Group:workers", AclAction.GET));
+        cluster.brokers()
+                .forEach(node ->
+                        asRoot(node, new AddUser(new UserDetails(new UserInfo("keda", SECRET, false, true), rights))));
+
+        for (ApiClient broker : brokers) {
+            assertThat(broker.as("keda", SECRET)
+                            .backlog("workers", "scaler")
+                            .ok()
+                            .field("messages"))
+                    .isEqualTo("0");
+            broker.as("scaler", SECRET).backlog("workers", "scaler").refused(ACCESS_DENIED, "Group:workers");
+            broker.backlog("workers", "scaler").refused(UNAUTHENTICATED);
+            broker.call(Operation.HEALTH, "", "", new byte[0]).join().ok();
         }
     }
 

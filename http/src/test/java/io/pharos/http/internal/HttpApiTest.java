@@ -25,6 +25,8 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
 import io.pharos.broker.cluster.internal.ClusterClient;
+import io.pharos.broker.frontend.internal.message.MessageKind;
+import io.pharos.broker.frontend.internal.message.PreparedMessage;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
@@ -212,6 +214,56 @@ class HttpApiTest {
             assertThat(Description.JSON.convertValue(message.get("properties"), Object.class))
                     .isEqualTo(Map.of("Tenant", "café", "Content-Type", "text/plain", "traceparent", trace));
         });
+    }
+
+    @Test
+    void lookupKeysAskForNoOrder() {
+        topic("normal", "message.type=NORMAL");
+
+        a.send("normal", "x", "Pharos-Key", "order-7").refused(INVALID_MESSAGE, "lookupKeys");
+        a.send("normal", "x", "Pharos-Lookup-Keys", "order-7 ada").ok();
+        b.batch("normal", "{'text':'x','lookupKeys':['order-7','ada']}").ok();
+
+        assertThat(a.receive("normal", "normal", 2)).allSatisfy(message -> {
+            assertThat(message.get("lookupKeys")).extracting(JsonNode::asText).containsExactly("order-7", "ada");
+            assertThat(message.has("key")).isFalse();
+        });
+    }
+
+    @Test
+    void cloudEventAndBaggageKeepTheirHeaders() {
+        topic("events");
+
+        a.send("events", "{}", "Ce-Id", "7", "ce-type", "order.paid", "baggage", "tenant=a")
+                .ok();
+
+        assertThat(Description.JSON.convertValue(
+                        a.receive("events", "events", 1).get(0).get("properties"), Object.class))
+                .isEqualTo(Map.of("ce-id", "7", "ce-type", "order.paid", "baggage", "tenant=a"));
+    }
+
+    @Test
+    void sqlFilterMayBeAsLongAsForOtherClients() {
+        topicOnB("long-filter");
+        a.send("long-filter", "x", "Pharos-Properties", "{\"n\":\"1\"}").ok();
+
+        String filter = "n = 1" + " ".repeat(65_536 - 5);
+
+        assertThat(a.receive("long-filter", "long-filter", "{'sql':'" + filter + "'}")
+                        .texts())
+                .containsExactly("x");
+        a.receive("long-filter", "long-filter", "{'sql':'" + filter + " '}").refused(ProblemCode.INVALID_FILTER);
+    }
+
+    @Test
+    void timeOfASendAtAWholeSecondHasAFraction() {
+        topicOnB("whole");
+        remoting(
+                "b-1",
+                new PreparedMessage("whole", "id", MessageKind.NORMAL, null, null, "", 0, 1_000, UTF_8.encode("x"))
+                        .toRequest(0));
+
+        assertThat(a.receive("whole", "whole", 1).get(0).get("sentAt").asText()).isEqualTo("1970-01-01T00:00:01.000Z");
     }
 
     @Test

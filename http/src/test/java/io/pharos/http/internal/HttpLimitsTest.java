@@ -102,7 +102,7 @@ class HttpLimitsTest {
             BATCH   | {'messages':[{'text':'x'}]} {}                        | INVALID_REQUEST | more than one
             BATCH   | [{'text':'x'}]                                        | INVALID_REQUEST | must be an object
             BATCH   | ``                                                    | INVALID_REQUEST | messages is missing
-            BATCH   | {'messages':[]}                                       | INVALID_REQUEST | messages is empty
+            BATCH   | {'messages':[{'text':'x','lookupKeys':['a b']}]}      | INVALID_MESSAGE | has a space
             BATCH   | {'messages':[{'text':'x'},{'txt':'x'}]}               | INVALID_REQUEST | messages[1].txt is unknown; did you mean text?
             BATCH   | {'messages':[{'text':'x','text':'y'}]}                | INVALID_REQUEST | Duplicate
             BATCH   | {'messages':[{'text':'x','base64':'eA=='}]}           | INVALID_REQUEST | either text or base64
@@ -146,6 +146,8 @@ class HttpLimitsTest {
             /v1/topics/T/messages         | Host: rebound.example:8082 | HOST_REFUSED         | rebound.example
             /v1/topics/T/messages         | Content-Length: 7          | INVALID_REQUEST      | not valid HTTP
             /v1/topics/T/messages         | Transfer-Encoding: gzip    | INVALID_REQUEST      | chunked
+            /v1/topics/T/messages         | X-Pharos-Delay: 1h         | INVALID_REQUEST      | without X-
+            /v1/topics/T/batch            | ce-id: 7                   | INVALID_REQUEST      | in each message
             /v1/topics/T/batch            | Idempotency-Key: k         | INVALID_REQUEST      | in each message
             /v1/topics/T/messages?key=k   | Host: localhost            | INVALID_REQUEST      | no query parameters
             /v1/topics/T/message          | Host: localhost            | UNKNOWN_PATH         | /v1/topics/{topic}/messages
