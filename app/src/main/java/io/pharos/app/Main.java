@@ -24,6 +24,7 @@ import io.pharos.app.internal.drain.UndrainCommand;
 import io.pharos.app.internal.group.GroupCommand;
 import io.pharos.app.internal.message.DlqCommand;
 import io.pharos.app.internal.message.MessageCommand;
+import io.pharos.app.internal.message.TimerCommand;
 import io.pharos.app.internal.message.TransactionCommand;
 import io.pharos.app.internal.messaging.ConsumeCommand;
 import io.pharos.app.internal.messaging.PerfCommand;
@@ -156,6 +157,7 @@ public final class Main {
         commands.put("topic", TopicCommand::new);
         commands.put("group", GroupCommand::new);
         commands.put("message", MessageCommand::new);
+        commands.put("timer", TimerCommand::new);
         commands.put("lite", LiteCommand::new);
         commands.put("dlq", DlqCommand::new);
         commands.put("transaction", TransactionCommand::new);

@@ -13,6 +13,8 @@ import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.timer.CancelTimer;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.Records;
@@ -139,6 +141,49 @@ class DeferredFailoverTest {
                         .containsEntry("pharosOpenTransactions", "0");
                 assertThat(group.bodies(replica))
                         .containsExactly("plain", "committed before", "old half", "old timer", "new timer");
+            });
+        }
+    }
+
+    private void setTimer(Broker broker, String name, String body) throws Exception {
+        Command response = group.rig.send(
+                broker,
+                "T",
+                body,
+                MessageProperties.format(Map.of(TimerNames.PROPERTY, name, "TIMER_DELAY_SEC", "3600")));
+        assertThat(response.code()).as(response.remark()).isZero();
+    }
+
+    @Test
+    void promotedSlaveKnowsTheNamesThatItReceivedBySnapshotAndByLog() throws Exception {
+        Broker first = group.start(1, SETTINGS);
+        group.sendUntilStored(first, "plain");
+        for (String name : List.of("a", "b", "c")) {
+            setTimer(first, name, name + "1");
+        }
+        Broker second = group.start(2, SETTINGS);
+        group.awaitSlaves(first, 1);
+        setTimer(first, "a", "a2");
+        setTimer(first, "d", "d1");
+
+        elect(second, 2);
+        setTimer(second, "b", "b2");
+        // The former master relays them.
+        for (String name : List.of("c", "d")) {
+            assertThat(CancelTimer.Answer.from(group.rig
+                                    .ask(first, new CancelTimer("T", name))
+                                    .ext())
+                            .cancelled())
+                    .isTrue();
+        }
+        group.awaitSlaves(second, 1);
+        elect(first, 1);
+        group.setClockAhead(Duration.ofHours(2));
+
+        for (Broker replica : List.of(first, second)) {
+            await().untilAsserted(() -> {
+                assertThat(group.info(replica)).containsEntry("timerCongestNum", "0");
+                assertThat(group.bodies(replica)).containsExactly("plain", "a2", "b2");
             });
         }
     }

@@ -18,6 +18,7 @@ import io.pharos.protocol.internal.timer.TimerListing;
 import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,6 +106,32 @@ class NamedTimerTest {
                 .doesNotContainKeys(TimerNames.PROPERTY, TimerNames.ARRIVAL);
         assertThat(cancel("a")).isFalse();
         assertThat(set("a", "a4", HOUR)).isFalse();
+    }
+
+    @Test
+    void namesOutliveTheLogThatHadTheirRecords() throws Exception {
+        set("a", "a1", HOUR);
+        set("b", "b1", HOUR);
+        for (int i = 0; i < 80; i++) {
+            rig.trySend("Filler", "x".repeat(15_000));
+        }
+        rig.restart(() -> assertThat(Files.deleteIfExists(folder.resolve("commitlog/00000000000000000000")))
+                .isTrue());
+
+        assertThat(set("a", "a2", HOUR)).isTrue();
+        assertThat(cancel("b")).isTrue();
+        assertThat(allThatArrive()).containsExactly("a2");
+    }
+
+    @Test
+    void nameOfARetryReplacesNothing() throws Exception {
+        for (String body : List.of("first", "second")) {
+            assertThat(rig.trySend("%RETRY%g", body, named("a"), HOUR, "RETRY_TOPIC=" + TOPIC)
+                            .code())
+                    .isZero();
+        }
+
+        await().until(() -> rig.stat("timerCongestNum") == 2);
     }
 
     @Test

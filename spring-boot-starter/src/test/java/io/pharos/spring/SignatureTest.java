@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.client.message.ReceivedMessage;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Positive;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -263,6 +264,30 @@ class SignatureTest extends StarterFixture {
                                     .setHeader("raw", new byte[1])
                                     .build()))
                     .hasMessageContaining("the header [raw] is a byte[]");
+        });
+    }
+
+    @Test
+    void templateReplacesAndCancelsTimersByName() {
+        application.run(context -> {
+            PharosTemplate template = context.getBean(PharosTemplate.class);
+            template.send(
+                    template.message(topic, "cancelled").withTimerName("a").withDelay(Duration.ofHours(1)));
+            template.send(template.message(topic, "replaced").withTimerName("b").withDelay(Duration.ofHours(1)));
+            template.send(
+                    topic,
+                    MessageBuilder.withPayload("now")
+                            .setHeader(PharosHeaders.TIMER_NAME, "b")
+                            .setHeader(PharosHeaders.DELAY, Duration.ZERO)
+                            .build());
+
+            assertThat(template.cancelTimer(topic, "a")).isTrue();
+            assertThat(read(topic, 1)).singleElement().satisfies(message -> {
+                assertThat(message.text()).isEqualTo("now");
+                assertThat(message.timerName()).hasValue("b");
+                assertThat(message.properties()).isEmpty();
+            });
+            assertThat(template.cancelTimer(topic, "b")).isFalse();
         });
     }
 

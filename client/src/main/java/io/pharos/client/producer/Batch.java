@@ -4,7 +4,6 @@ import io.pharos.client.error.BrokerException;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
-import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
@@ -122,15 +121,9 @@ final class Batch {
 
     /** Fails a send whose timer name the broker has taken for an ordinary property. */
     Command checkTimerName(Command success) {
-        if (sends.get(0).message.named()
-                && success.ext().get(TimerNames.REPLACED_FIELD) == null
-                && success.ext().get(Deduplication.RECEIPTS_FIELD) == null) {
-            throw new BrokerException(
-                    broker.address,
-                    ResponseCode.MESSAGE_ILLEGAL,
-                    "broker [" + queue.brokerName()
-                            + "] has stored the message, but not its timer name, so it will arrive"
-                            + " and replaces nothing; timer names need Pharos 1.5 or later");
+        String problem = sends.get(0).message.named() ? TimerNames.problemIn(success.ext(), queue.brokerName()) : null;
+        if (problem != null) {
+            throw new BrokerException(broker.address, ResponseCode.MESSAGE_ILLEGAL, problem);
         }
         return success;
     }

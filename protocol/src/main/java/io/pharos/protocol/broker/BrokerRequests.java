@@ -94,6 +94,8 @@ import io.pharos.protocol.internal.replication.ReplicaProof;
 import io.pharos.protocol.internal.storage.GetInventory;
 import io.pharos.protocol.internal.storage.GetStorageStatus;
 import io.pharos.protocol.internal.storage.VerifyTier;
+import io.pharos.protocol.internal.timer.CancelTimer;
+import io.pharos.protocol.internal.timer.ListPendingTimers;
 import java.util.List;
 
 /** All requests that a broker handles or sends, for tables and tests that must cover every request. */
@@ -192,6 +194,8 @@ public final class BrokerRequests {
             ResolveTransaction.SPEC,
             ListTimers.SPEC,
             RemoveTimers.SPEC,
+            CancelTimer.SPEC,
+            ListPendingTimers.SPEC,
             GetDedupWindow.SPEC,
             SetQuota.SPEC,
             DeleteQuota.SPEC,

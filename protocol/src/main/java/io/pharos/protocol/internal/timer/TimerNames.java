@@ -2,6 +2,8 @@ package io.pharos.protocol.internal.timer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.internal.roster.KeyLayout;
 import io.pharos.protocol.route.TopicRoute;
 import java.util.Collection;
@@ -44,6 +46,15 @@ public final class TimerNames {
         return name.codePoints().anyMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE)
                 ? "a timer's name must be Unicode text without control characters; encode it first"
                 : null;
+    }
+
+    /** Why a send with a name has failed despite its successful response; null unless the broker has ignored the name. */
+    public static @Nullable String problemIn(ExtFields response, String brokerName) {
+        return response.get(REPLACED_FIELD) != null || response.get(Deduplication.RECEIPTS_FIELD) != null
+                ? null
+                : "broker [" + brokerName
+                        + "] has stored the message, but not its timer name, so it will arrive and replaces"
+                        + " nothing; timer names need Pharos 1.5 or later";
     }
 
     /** The broker group that producers send a name to, among groups that are sorted by name; null if there is none. */

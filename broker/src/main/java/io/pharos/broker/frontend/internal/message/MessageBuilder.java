@@ -5,6 +5,7 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ public final class MessageBuilder {
     private final ByteBuffer body;
     private @Nullable String orderingKey;
     private @Nullable String idempotencyKey;
+    private @Nullable String timerName;
 
     /** The message shares the body's bytes. */
     public MessageBuilder(String topic, ByteBuffer body, long maxBodyBytes) {
@@ -61,6 +63,7 @@ public final class MessageBuilder {
             bytes += utf8Length(name) + utf8Length(property.getValue());
         }
         idempotencyKey = userProperties.get(Deduplication.IDEMPOTENCY_KEY);
+        timerName = userProperties.get(TimerNames.PROPERTY);
         if (tag.contains("|")) {
             throw new InvalidInput(Part.TAG, "the tag must not contain '|'");
         }
@@ -113,6 +116,14 @@ public final class MessageBuilder {
 
     /** To be called once. */
     public PreparedMessage build(String id, MessageKind kind, int sysFlag, long bornMillis) {
+        if (timerName != null) {
+            String problem = kind == MessageKind.DELAY
+                    ? TimerNames.problem(timerName)
+                    : "a message with a timer name needs a delay or a delivery time";
+            if (problem != null) {
+                throw new InvalidInput(Part.PROPERTY, problem);
+            }
+        }
         add(MessageProperties.UNIQUE_KEY, word(id, Part.ID, "the message id"));
         return new PreparedMessage(
                 topic, id, kind, orderingKey, idempotencyKey, text.toString(), sysFlag, bornMillis, body);

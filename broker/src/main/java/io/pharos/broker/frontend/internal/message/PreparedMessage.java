@@ -1,6 +1,8 @@
 package io.pharos.broker.frontend.internal.message;
 
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.internal.timer.TimerNames;
+import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,11 @@ public record PreparedMessage(
         int sysFlag,
         long bornMillis,
         ByteBuffer body) {
+
+    /** Null unless it is a timer with a name. */
+    public @Nullable String timerName() {
+        return kind == MessageKind.DELAY ? MessageProperties.get(properties, TimerNames.PROPERTY) : null;
+    }
 
     /** What its repeats have in common. */
     public String identity() {

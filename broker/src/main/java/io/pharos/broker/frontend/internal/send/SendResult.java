@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param brokerName the broker group of the last attempt
  * @param mayBeStored false only if no broker has the message
+ * @param replacedTimer whether it has replaced the pending timer of its name
  */
 public record SendResult(
         PreparedMessage message,
         String brokerName,
         SendMessage.@Nullable Answer stored,
         @Nullable Throwable failure,
-        boolean mayBeStored) {
+        boolean mayBeStored,
+        boolean replacedTimer) {
 
     /** A repeated idempotency key gets the id of the first message. */
     public String id() {
@@ -27,16 +29,16 @@ public record SendResult(
     }
 
     static SendResult notSent(PreparedMessage message, String brokerName, Throwable failure) {
-        return new SendResult(message, brokerName, null, failure, false);
+        return new SendResult(message, brokerName, null, failure, false, false);
     }
 
     static SendResult failed(PreparedMessage message, String brokerName, Throwable failure) {
-        return new SendResult(message, brokerName, null, failure, !precedesStore(Failures.causeOf(failure)));
+        return new SendResult(message, brokerName, null, failure, !precedesStore(Failures.causeOf(failure)), false);
     }
 
     /** This result as that of a second attempt. */
     SendResult after(SendResult first) {
-        return new SendResult(message, brokerName, stored, failure, mayBeStored || first.mayBeStored);
+        return new SendResult(message, brokerName, stored, failure, mayBeStored || first.mayBeStored, replacedTimer);
     }
 
     /** Code 14 is not among them, because a master that loses its role responds with it after the append. */

@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.roster.KeyLayout;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.QueueData;
 import io.pharos.protocol.route.TopicConfig;
@@ -117,9 +118,9 @@ public final class SendTargets {
     /** The queue of a key, by these slots. */
     record Keyed(MessageQueue queue, Slots slots, boolean byJumpHash) {}
 
-    /** Whether a message's idempotency key ties it to one broker group, also while that is down. */
+    /** Whether a message's timer name or idempotency key ties it to one broker group, also while that is down. */
     boolean isPinned(PreparedMessage message) {
-        return placement.followsJavaClient() && message.idempotencyKey() != null;
+        return message.timerName() != null || (placement.followsJavaClient() && message.idempotencyKey() != null);
     }
 
     /** Where a message without a key goes. A repeat goes where the first message went, so that deduplication finds it. */
@@ -129,7 +130,10 @@ public final class SendTargets {
                     .filter(queues -> queues.writeQueues() > 0)
                     .map(QueueData::brokerName)
                     .toList();
-            String group = KeyLayout.groupOfIdempotencyKey(message.identity().hashCode(), groups);
+            String name = message.timerName();
+            String group = name != null
+                    ? TimerNames.homeOf(name, groups)
+                    : KeyLayout.groupOfIdempotencyKey(message.identity().hashCode(), groups);
             if (group == null) {
                 throw noQueue(candidates);
             }

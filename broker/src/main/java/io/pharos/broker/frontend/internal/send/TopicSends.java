@@ -14,6 +14,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.order.KeyedSend;
+import io.pharos.protocol.internal.timer.TimerNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -222,9 +223,25 @@ public final class TopicSends {
                 }
                 return SendResult.failed(placed.message, brokerName, failure);
             }
+            String ignored = placed.message.timerName() == null ? null : TimerNames.problemIn(reply.ext(), brokerName);
+            if (ignored != null) {
+                return new SendResult(
+                        placed.message,
+                        brokerName,
+                        null,
+                        new RequestFailed(ResponseCode.MESSAGE_ILLEGAL, ignored),
+                        true,
+                        false);
+            }
             SendMessage.Answer stored = SendMessage.Answer.from(reply.ext());
             traces.sent(caller, placed.message, stored, beganMillis);
-            return new SendResult(placed.message, brokerName, stored, null, true);
+            return new SendResult(
+                    placed.message,
+                    brokerName,
+                    stored,
+                    null,
+                    true,
+                    "true".equals(reply.ext().get(TimerNames.REPLACED_FIELD)));
         });
     }
 }
