@@ -65,6 +65,9 @@ import io.pharos.app.generated.step.Step;
 import io.pharos.app.generated.step.Step.Reading;
 import io.pharos.app.generated.step.Step.Sending;
 import io.pharos.app.generated.step.StoreSteps;
+import io.pharos.app.generated.step.TimerSteps.CancelByName;
+import io.pharos.app.generated.step.TimerSteps.ListTimerNames;
+import io.pharos.app.generated.step.TimerSteps.SetTimer;
 import io.pharos.app.generated.step.TopicSteps.CreateTopic;
 import io.pharos.app.generated.step.TopicSteps.DeleteTopic;
 import io.pharos.app.generated.step.TopicSteps.ExtendTopic;
@@ -118,6 +121,8 @@ import io.pharos.protocol.internal.mirror.GetMirrorStatus;
 import io.pharos.protocol.internal.mirror.SwitchRegion;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
+import io.pharos.protocol.internal.timer.CancelTimer;
+import io.pharos.protocol.internal.timer.ListPendingTimers;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.namesrv.RegisterBroker;
@@ -164,9 +169,25 @@ final class StepKinds {
                 kind(Recall.class, 4, dice -> new Recall(dice.age()), RecallMessage.SPEC)
                         .of(WAITING_MESSAGES)
                         .needs(SendTimed.class),
+                kind(SetTimer.class, 10, dice -> new SetTimer(dice.queue(), timerName(dice), dice.between(1, 8)))
+                        .of(WAITING_MESSAGES),
+                kind(CancelByName.class, 4, dice -> new CancelByName(dice.topic(), timerName(dice)), CancelTimer.SPEC)
+                        .of(WAITING_MESSAGES)
+                        .needs(SetTimer.class, SetTimer.class),
+                kind(
+                                ListTimerNames.class,
+                                2,
+                                dice -> new ListTimerNames(dice.topic(), dice.oneOf(1, 2, 100)),
+                                ListPendingTimers.SPEC)
+                        .of(WAITING_MESSAGES)
+                        .needs(SetTimer.class),
                 kind(Decide.class, 6, dice -> new Decide(dice.age(), dice.chance(70)), EndTransaction.SPEC)
                         .of(WAITING_MESSAGES)
                         .needs(SendHalf.class));
+    }
+
+    private static String timerName(Dice dice) {
+        return "t" + dice.between(1, 2);
     }
 
     private static List<StepKind> consumers() {

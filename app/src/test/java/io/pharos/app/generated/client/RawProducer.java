@@ -9,6 +9,7 @@ import io.pharos.app.generated.model.Send;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.message.MessageId;
@@ -84,7 +85,20 @@ public record RawProducer(Wire wire) implements Producer {
                 ByteBuffer.wrap(body));
     }
 
+    /** The response to a send with a timer name. */
+    public record Named(Send.Receipt receipt, boolean replaced) {}
+
+    /** Names a timer by its property, as Apache RocketMQ's producers do. */
+    public Named sendNamed(Send send, String name, long now) {
+        ExtFields response = store(send, Map.of("PHAROS_TIMER_NAME", name), now);
+        return new Named(receiptOf(response), "true".equals(response.get("timerReplaced")));
+    }
+
     Send.Receipt send(Send send, Map<String, String> moreProperties, long now) {
+        return receiptOf(store(send, moreProperties, now));
+    }
+
+    private ExtFields store(Send send, Map<String, String> moreProperties, long now) {
         boolean batch = send.messages().size() > 1;
         Message first = send.messages().get(0);
         Map<String, String> properties = batch ? new TreeMap<>() : Messages.propertiesOf(first);
@@ -107,8 +121,11 @@ public record RawProducer(Wire wire) implements Producer {
                 properties,
                 batch ? Messages.batchOf(send.messages()) : Messages.bodyOf(first),
                 now);
-        SendMessage.Answer answer = SendMessage.Answer.from(
-                wire.call(send.queue().broker(), request).ext());
+        return wire.call(send.queue().broker(), request).ext();
+    }
+
+    private static Send.Receipt receiptOf(ExtFields response) {
+        SendMessage.Answer answer = SendMessage.Answer.from(response);
         // A replica answers a repeat with its own address in the id, so only the log offsets are kept.
         String offsetId = Stream.of(answer.msgId().split(",", -1))
                 .map(id -> Long.toString(MessageId.parse(id).physicalOffset()))

@@ -6,12 +6,13 @@ public final class Deferred {
     private final Send.Receipt receipt;
     private final Topic topic;
     private long dueAt;
+    private String timerName;
     private State state = State.PENDING;
 
     private enum State {
         PENDING,
         ARRIVED,
-        /** Recalled or rolled back. */
+        /** Recalled, replaced or rolled back. */
         CANCELLED
     }
 
@@ -43,6 +44,15 @@ public final class Deferred {
         QueueRef sentTo = send.queue();
         return topic.queue(new QueueRef(
                 sentTo.topic(), sentTo.broker(), sentTo.id() % topic.settings().queues()));
+    }
+
+    /** Null unless it is a timer with a name. */
+    public String timerName() {
+        return timerName;
+    }
+
+    void name(String name) {
+        timerName = name;
     }
 
     public boolean isPending() {

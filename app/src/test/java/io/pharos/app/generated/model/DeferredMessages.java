@@ -24,6 +24,41 @@ public final class DeferredMessages {
         return all.stream().filter(Deferred::isPending).toList();
     }
 
+    /** The pending timed messages of a topic. */
+    public List<Deferred> timersOf(Topic topic) {
+        return pending().stream()
+                .filter(timer -> timer.send().timing() == Send.Timing.TIMED
+                        && timer.topic().equals(topic))
+                .toList();
+    }
+
+    private List<Deferred> named(Topic topic, String name) {
+        return timersOf(topic).stream()
+                .filter(timer -> name.equals(timer.timerName()))
+                .toList();
+    }
+
+    /** Names the latest timer. It replaces only that of its own broker group. */
+    public void nameLatest(String name, boolean replaced) {
+        Deferred latest = all.get(all.size() - 1);
+        List<Deferred> earlier = named(latest.topic(), name).stream()
+                .filter(timer -> timer.send()
+                        .queue()
+                        .broker()
+                        .equals(latest.send().queue().broker()))
+                .toList();
+        Rule.TIMER_NAME.expect("whether " + latest.message() + " has replaced a timer", replaced, !earlier.isEmpty());
+        earlier.forEach(Deferred::cancel);
+        latest.name(name);
+    }
+
+    /** A cancellation reaches every broker group. */
+    public void cancelled(Topic topic, String name, boolean wasPending) {
+        List<Deferred> timers = named(topic, name);
+        Rule.TIMER_NAME.expect("whether " + name + " was pending", wasPending, !timers.isEmpty());
+        timers.forEach(Deferred::cancel);
+    }
+
     /** The queues that must have received messages by now. */
     public List<Queue> dueQueues(long now) {
         return all.stream()

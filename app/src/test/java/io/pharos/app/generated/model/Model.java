@@ -206,6 +206,13 @@ public final class Model {
         }
     }
 
+    /** A new timer with a name. It is never repeated, because a repeat would be sent without the name. */
+    public void sentNamed(Send send, Send.Receipt receipt, String name, boolean replaced) {
+        sent(send, receipt);
+        sends.remove(send);
+        deferred.nameLatest(name, replaced);
+    }
+
     /** Checks the response to a send that is no repeat, whatever its id. Only the first message of an id is recognized, so none is repeated later. */
     public void sentAnew(Send send, Send.Receipt receipt) {
         Queue queue = queue(send.queue());

@@ -10,6 +10,9 @@ public enum Rule {
     DEDUPLICATION("A repeat within the window gets the first message's receipt.", "applications/deduplication.md"),
     ARRIVAL("A waiting message arrives once, when it is due, and never early.", "applications/timed-messages.md"),
     RECALL("A recall succeeds if its message is pending, and not after it.", "applications/timed-messages.md"),
+    TIMER_NAME(
+            "A send or a cancellation ends the pending timer of its name, and no other.",
+            "applications/timed-messages.md"),
     TRANSACTION("A transaction is open until its first decision, which holds.", "applications/transactions.md"),
     START(
             "A consumer starts at its group's offset, or else after the group's first subscription.",
