@@ -271,6 +271,9 @@ declare namespace Api {
     type Drain = { running: boolean; status: DrainStatus | null; problem: string | null };
     type DrainPlan = { problems: string[]; warnings: string[] };
 
+    type Timer = { name: string | null; dueTime: string; messageId: string; broker: string };
+    type Timers = Report<{ page: { timers: Timer[]; nextCursor: string | null } }>;
+
     type LiteGroup = { group: string; lag: number; unacknowledged: number; clients: number; subscriptions: number };
     type LiteName = {
         name: string;

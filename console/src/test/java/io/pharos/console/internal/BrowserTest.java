@@ -17,6 +17,9 @@ import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.message.MessageFinder;
+import io.pharos.client.PharosClient;
+import io.pharos.client.message.Message;
+import io.pharos.client.producer.Producer;
 import io.pharos.console.internal.auth.Role;
 import io.pharos.console.internal.auth.UsersFile;
 import io.pharos.console.internal.demo.DemoShop;
@@ -628,6 +631,33 @@ class BrowserTest {
         page.locator("a", new Page.LocatorOptions().setHasText("Lite topics")).click();
 
         assertThat(page.locator("tbody")).containsText("alice");
+    }
+
+    @Test
+    void listsFindsAndCancelsTimers() {
+        broker.putTopic(new TopicConfig("deadlines", 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
+        try (PharosClient client = PharosClient.connect(String.join(";", cluster.admin.nameServers()));
+                Producer producer = client.producer().start()) {
+            for (int i = 1; i <= 52; i++) {
+                producer.send(Message.of("deadlines", "close")
+                        .withTimerName("<b>order-" + i)
+                        .withDelay(Duration.ofHours(1).plusSeconds(i)));
+            }
+        }
+        Locator rows = page.locator("tbody tr");
+
+        open("/topics/deadlines/timers");
+        assertThat(rows).hasCount(50);
+        button("Next").click();
+        assertThat(rows).hasCount(2);
+        page.getByLabel("Whole name of a timer").fill("<b>order-7");
+        assertThat(rows).hasCount(1);
+        assertThat(rows).containsText("<b>order-7");
+        button("Cancel timer").click();
+        page.locator("dialog button[type=submit]").click();
+
+        assertThat(page.getByText("Cancelled <b>order-7")).isVisible();
+        assertThat(page.getByText("No pending timed messages")).isVisible();
     }
 
     @Test

@@ -107,6 +107,7 @@ public final class ClusterApi implements AutoCloseable {
         new QuotaApi(reader, writer).register(routes);
         new StorageApi(reader).register(routes);
         new LiteApi(reader).register(routes);
+        new TimerApi(reader, writer).register(routes);
         new ReplicationApi(reader, snapshots).register(routes);
         return routes;
     }

@@ -7,6 +7,7 @@ import io.pharos.base.EventLoop;
 import io.pharos.client.ClientBuilder;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
+import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import java.time.Duration;
 import java.util.Map;
@@ -17,10 +18,16 @@ import java.util.stream.Stream;
  * for an order, and every backlog is limited, so it can run for any time.
  */
 public final class DemoShop implements AutoCloseable {
-    /** The events placed, paid and packed, with the order as their ordering key and search key. */
+    /** The events placed, paid, packed and closed, with the order as their ordering key and search key. */
     public static final String ORDERS = "shop-orders";
 
-    /** One message for each order. */
+    /** A timer with the name of each unpaid order. The payment cancels it. */
+    public static final String DEADLINES = "shop-deadlines";
+
+    /** Reads {@link #DEADLINES}, and closes the orders that were not paid in time. */
+    public static final String CLOSING = "closing";
+
+    /** One message for each order that is paid. */
     public static final String PAYMENTS = "shop-payments";
 
     /** Reads {@link #ORDERS} in order per key. It always has a late order, and makes a dead letter every 10 s. */
@@ -73,6 +80,8 @@ public final class DemoShop implements AutoCloseable {
         try (PharosAdmin admin = builder.connect()) {
             admin.topics().create(ORDERS, QUEUES);
             admin.topics().create(PAYMENTS, QUEUES);
+            admin.topics().create(DEADLINES, QUEUES);
+            admin.groups().create(CLOSING, RETRIES, Map.of());
             admin.groups().create(SHIPPING, RETRIES, Map.of("key.max.inflight", "1"));
             admin.groups().create(ANALYTICS, RETRIES, Map.of());
             admin.groups().create(BILLING, RETRIES, Map.of());
@@ -93,7 +102,16 @@ public final class DemoShop implements AutoCloseable {
         Producer producer =
                 client.producer().group("checkout").autoCreateTopics(false).start();
         Orders orders = new Orders();
-        checkout.every(ORDER_INTERVAL, () -> orders.next().forEach(producer::send));
+        consumer(CLOSING, DEADLINES)
+                .listen(deadline -> deadline.timerName().map(Orders::closed).ifPresent(producer::send));
+        checkout.every(ORDER_INTERVAL, () -> orders.next().forEach(message -> send(producer, message)));
+    }
+
+    private static void send(Producer producer, Message message) {
+        if (message.tag().filter(Orders.PAID::equals).isPresent()) {
+            producer.cancelTimer(DEADLINES, message.orderingKey().orElseThrow());
+        }
+        producer.send(message);
     }
 
     private ConsumerBuilder consumer(String group, String topic) {

@@ -1,6 +1,7 @@
 package io.pharos.console.internal.demo;
 
 import io.pharos.client.message.Message;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,23 +21,42 @@ final class Orders {
     private static final int LATE_EVERY = 240;
     private static final int HEAVY_EVERY = 20;
     private static final int FOREIGN_EVERY = 8;
+    private static final int UNPAID_EVERY = 10;
+    private static final Duration TIME_TO_PAY = Duration.ofMinutes(1);
     private static final List<String> EVENTS = List.of("placed", PAID, PACKED);
     private static final List<String> ITEMS = List.of("lamp", "teapot", "notebook", "umbrella", "chair", "kite", "rug");
 
     private long newest = FIRST - 1;
 
-    /** Places an order, and moves two earlier ones to their next event. */
+    /** Places an order with its deadline, and moves two earlier ones to their next event. */
     List<Message> next() {
         newest++;
         List<Message> messages = new ArrayList<>();
         for (int step = 0; step < EVENTS.size(); step++) {
             long order = newest - 2L * step;
-            if (order >= FIRST) {
+            if (order >= FIRST && (step == 0 || isPaid(order))) {
                 messages.add(event(order, EVENTS.get(step)));
             }
         }
-        messages.add(payment(newest));
+        String key = "order-" + newest;
+        messages.add(Message.of(DemoShop.DEADLINES, "close " + key)
+                .withTimerName(key)
+                .withDelay(TIME_TO_PAY));
+        if (isPaid(newest)) {
+            messages.add(payment(newest));
+        }
         return messages;
+    }
+
+    private static boolean isPaid(long order) {
+        return order % UNPAID_EVERY != 7;
+    }
+
+    static Message closed(String key) {
+        return Message.of(DemoShop.ORDERS, "{\"order\": \"" + key + "\", \"event\": \"closed\"}")
+                .withOrderingKey(key)
+                .withKeys(key)
+                .withTag("closed");
     }
 
     private static Message event(long order, String event) {

@@ -14,6 +14,7 @@ import { pagedTable, table } from "../ui/table.js";
 import { LiteTopics } from "./lite-topics.js";
 import { purgeAction } from "./repairs.js";
 import { Route } from "./route.js";
+import { Timers } from "./timers.js";
 import { EditTopic, SendMessage } from "./topic-dialogs.js";
 
 /** @param {Api.Placement[]} placements */
@@ -124,6 +125,7 @@ export function Topic({ name, tab }) {
         lite: h(LiteTopics, { topic: name }),
         messages: h(MessageBrowser, { topic: name }),
         route: h(Route, { topic: name }),
+        timers: h(Timers, { topic: name }),
     };
     const view = tab && Object.hasOwn(views, tab) ? views[tab] : null;
     /** @param {Api.Topic} topic */
@@ -134,6 +136,7 @@ export function Topic({ name, tab }) {
             [`${base}/charts`, t("Charts"), tab === "charts"],
             ...liteTab(topic),
             [`${base}/messages`, t("Messages"), tab === "messages"],
+            [`${base}/timers`, t("Timers"), tab === "timers"],
             [`${base}/route`, t("Route"), tab === "route"],
         ]),
         view ?? queues(topic.brokers),
