@@ -320,7 +320,7 @@ class AccessMatrixTest {
                 "0 1 1000 0 0 b 0 0",
                 "invisibleTime",
                 "1000"));
-        fields.putAll(Map.of("optionType", "OFFSET", "optionValue", "0"));
+        fields.putAll(Map.of("optionType", "OFFSET", "optionValue", "0", "timerName", "a"));
         if (namesLiteTopic) {
             fields.put("liteTopic", "a");
         }

@@ -151,6 +151,7 @@ class StateContractTest {
                 cut(8, "SETTLED", "\"kind\":\"STEP\","),
                 cut(9, "SETTLED", "\"kind\":\"LAST_STEP\","),
                 cut(10, "OPEN", "\"kind\":\"PARKED\",")));
+        HISTORIES.add(StateHistory.released("timer-names-killed", "broker0", shared));
         for (StateHistory history : HISTORIES) {
             try (StateReplica replica = new StateReplica(shared.resolve("replay-" + history), history.settings)) {
                 Path atCut = replica.applyTo(history, history.cut());

@@ -17,6 +17,7 @@ import io.pharos.protocol.extension.ListTransactions;
 import io.pharos.protocol.extension.ResolveTransaction;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.timer.CancelTimer;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.protocol.message.SysFlag;
@@ -99,6 +100,27 @@ class StoredFormatsTest {
             assertThat(rig.ask(lateCommit("dropped", 0, 539)).code()).isNotZero();
             assertThat(rig.ask(lateCommit("late", 1, 826)).code()).isZero();
             assertThat(rig.bodies(DeferredRig.TOPIC)).containsExactly("first", "late");
+        }
+    }
+
+    /** The snapshot has the timers a, b and c of an hour. The log after it replaces a, and cancels b. */
+    @Test
+    void timersKeepTheirNames(@TempDir Path directory) throws Exception {
+        unzip("/formats/timer-names-killed.zip", directory);
+        Duration toWritten = Duration.ofMillis(Long.parseLong(Files.readString(directory.resolve("written-millis")))
+                - Clock.system().wallMillis());
+        try (GroupRig started = new GroupRig(directory, false)) {
+            started.setClockAhead(toWritten.plusSeconds(1));
+            Broker broker = started.start(0, SETTINGS);
+
+            assertThat(started.info(broker)).containsEntry("timerCongestNum", "2");
+            assertThat(CancelTimer.Answer.from(started.rig
+                                    .ask(broker, new CancelTimer("T", "c"))
+                                    .ext())
+                            .cancelled())
+                    .isTrue();
+            started.setClockAhead(toWritten.plusHours(2));
+            await().untilAsserted(() -> assertThat(started.bodies(broker)).containsExactly("a2"));
         }
     }
 

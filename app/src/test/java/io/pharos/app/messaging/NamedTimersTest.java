@@ -160,10 +160,13 @@ class NamedTimersTest {
 
     @Test
     void commandsSetListAndCancel() {
-        cluster.ok("produce deadlines first --delay 30m --timer-name order-42");
+        String first = cluster.ok("produce deadlines first --delay 30m --timer-name order-42")
+                .split(" ", -1)[1];
         assertThat(cluster.ok("produce deadlines second --delay 1h --timer-name order-42"))
                 .contains("replaced the pending timer order-42");
 
+        assertThat(cluster.ok("message trace deadlines --id " + first))
+                .contains("as the timer order-42", "it was replaced");
         assertThat(cluster.ok("timer list deadlines --from 45m --to 2h")).containsOnlyOnce("order-42");
         assertThat(cluster.ok("timer list deadlines --to 45m")).doesNotContain("order-42");
         assertThat(cluster.ok("timer cancel deadlines order-42")).contains("cancelled");

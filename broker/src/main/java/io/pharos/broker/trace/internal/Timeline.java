@@ -5,6 +5,7 @@ import static io.pharos.broker.trace.internal.MessageSearch.property;
 import io.pharos.broker.message.internal.TimerFormat;
 import io.pharos.broker.message.internal.TransactionFormat;
 import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.timer.internal.TimerName;
 import io.pharos.broker.topic.internal.parking.Parking;
 import io.pharos.protocol.extension.TraceEvent;
 import io.pharos.protocol.extension.TraceEvent.Kind;
@@ -125,7 +126,11 @@ final class Timeline {
             return;
         }
         boolean isHalf = record.topic().equals(TransactionFormat.HALF_TOPIC);
-        String reason = isHalf ? "as a half message" : "until " + search.dueTime(record);
+        TimerName name = TimerName.ofWaiting(record.properties());
+        String reason = isHalf
+                ? "as a half message"
+                : "until " + search.dueTime(record)
+                        + (name == null ? "" : ", as the timer " + Quoted.bounded(name.text()));
         add(Kind.WAITING, record.storeMillis(), "", reason);
         if (isWaiting) {
             add(Kind.WAITING, TraceEvent.NOW, "", isHalf ? "for the producer's decision" : reason);
@@ -139,7 +144,12 @@ final class Timeline {
             } else if (isHalf) {
                 add(Kind.ROLLED_BACK, TraceEvent.NOW, "", "the transaction has ended without a commit");
             } else {
-                add(Kind.REMOVED, TraceEvent.NOW, "", "it was recalled, or a drain moved it to another broker");
+                add(
+                        Kind.REMOVED,
+                        TraceEvent.NOW,
+                        "",
+                        "it was " + (name == null ? "" : "replaced, cancelled or ")
+                                + "recalled, or a drain moved it to another broker");
             }
         }
     }
