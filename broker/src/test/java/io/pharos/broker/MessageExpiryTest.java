@@ -366,7 +366,7 @@ class MessageExpiryTest {
         start();
         assertThat(rig.trySend("T", "x", "PHAROS_TTL_MS=0").remark()).contains("positive number");
         assertThat(rig.trySend("T", "x", "PHAROS_TTL_MS=-5").remark()).contains("positive number");
-        assertThat(rig.trySend("T", "x", "PHAROS_TTL_MS=3600001").remark()).contains("exceeds the 1h");
+        assertThat(rig.trySend("T", "x", "PHAROS_TTL_MS=3600001").remark()).contains("exceeds the 3600000 ms");
         assertThat(rig.trySend("Plain", "x", TEN_MINUTES).remark()).contains("do not expire", "--ttl");
         assertThat(rig.trySend("Plain", "x", TEN_MINUTES, "DELAY=1").code()).isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
         assertThat(rig.stored("T")).isEmpty();

@@ -20,6 +20,9 @@ public final class PharosHeaders {
     /** For a sender: the {@code Duration} before delivery. */
     public static final String DELAY = "pharos_delay";
 
+    /** For a sender: the {@code Duration} after which no consumer receives the message. The topic needs a time to live. */
+    public static final String TIME_TO_LIVE = "pharos_timeToLive";
+
     /** For a sender with a {@link #DELAY}: the name by which the timer can be replaced and cancelled. */
     public static final String TIMER_NAME = "pharos_timerName";
 

@@ -11,9 +11,11 @@ import io.pharos.broker.Broker;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.junit.PharosExtension;
+import io.pharos.spring.internal.HeaderMapping;
 import io.pharos.testcluster.BrokerNode;
 import io.pharos.testcluster.TestCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.messaging.MessageHeaders;
 
 class DeclarationsTest extends StarterFixture {
     @RegisterExtension
@@ -66,6 +69,22 @@ class DeclarationsTest extends StarterFixture {
                 declaring(declared.withQueues(1).withAttribute("dedup.window", "1m"), 5),
                 3,
                 Map.of("dedup.window", "10m"));
+    }
+
+    @Test
+    void headerSetsATimeToLive() {
+        var headers = new MessageHeaders(Map.of(PharosHeaders.TIME_TO_LIVE, Duration.ofMinutes(1)));
+
+        assertThat(HeaderMapping.addTo(Message.of(topic, "x"), headers).timeToLive())
+                .contains(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void topicKeepsMessagesForADeclaredGroupOfItsNamespace() {
+        assertTopic(
+                declaring(DeclaredTopic.named(topic).withTimeToLive("10m").keptFor("30d", group), 3),
+                4,
+                Map.of("message.ttl", "10m", "keep.groups", "shop%" + group, "keep.max.age", "30d"));
     }
 
     @Test

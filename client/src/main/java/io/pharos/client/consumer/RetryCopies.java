@@ -3,6 +3,7 @@ package io.pharos.client.consumer;
 import io.pharos.client.internal.ClientProperties;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.internal.retry.RetryDelays;
@@ -100,6 +101,7 @@ final class RetryCopies {
         Map<String, String> properties = MessageProperties.parse(record.properties());
         DROPPED_PROPERTIES.forEach(properties::remove);
         MessageProperties.TIMERS.forEach(properties::remove);
+        TimeToLive.carryOver(record, properties);
         properties.put(MessageProperties.RETRY_TOPIC, topic);
         properties.putIfAbsent(
                 MessageProperties.ORIGIN_ID, MessageId.text(record.storeHost(), message.physicalOffset()));

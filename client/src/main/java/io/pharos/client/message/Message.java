@@ -6,6 +6,7 @@ import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.internal.timer.TimerNames;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A message to send. Immutable: each {@code with} method returns a copy. Invalid values throw {@link InvalidArgumentException}. */
 public final class Message {
     private static final Duration MAX_DELAY = Duration.ofDays(3_653);
+    private static final Duration MAX_TIME_TO_LIVE = Duration.ofMillis(TimeToLive.MAX_MILLIS);
     private static final Instant MAX_TIME = Instant.parse("+10000-01-01T00:00:00Z");
 
     private final String topic;
@@ -179,6 +181,19 @@ public final class Message {
         return withProperty(LiteTopics.PROPERTY, Arguments.liteTopic(name));
     }
 
+    /**
+     * No consumer receives the message once it has been visible for this long. The topic needs a {@code message.ttl} that is at least as
+     * long, or else the send fails. The time is rounded up to milliseconds.
+     */
+    public Message withTimeToLive(Duration time) {
+        Arguments.require(
+                !time.isNegative() && !time.isZero() && time.compareTo(MAX_TIME_TO_LIVE) <= 0,
+                "the time to live must be positive, and at most 365 days");
+        return withProperty(
+                TimeToLive.REQUESTED,
+                Long.toString(time.plusMillis(1).minusNanos(1).toMillis()));
+    }
+
     /** Delays delivery by one of the broker's levels: by default 1 (1 s) to 18 (2 h). 0 means no delay. */
     public Message withDelayLevel(int level) {
         Arguments.inRange("delay level", level, 0, Integer.MAX_VALUE);
@@ -271,6 +286,12 @@ public final class Message {
     /** The lite topic within {@link #topic()}. */
     public Optional<String> liteTopic() {
         return Optional.ofNullable(properties.get(LiteTopics.PROPERTY));
+    }
+
+    /** The message's own time to live. Without one, that of its topic applies. */
+    public Optional<Duration> timeToLive() {
+        long millis = TimeToLive.number(properties.get(TimeToLive.REQUESTED));
+        return millis > 0 ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
     }
 
     /** The broker's delay level, or 0 if none is set. */

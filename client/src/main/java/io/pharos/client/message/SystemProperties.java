@@ -1,6 +1,7 @@
 package io.pharos.client.message;
 
 import io.pharos.client.internal.ClientProperties;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.message.UnlimitedChecks;
 import io.pharos.protocol.internal.priority.Priorities;
@@ -51,6 +52,8 @@ final class SystemProperties {
             ClientProperties.TRANSACTION_DATABASE,
             UnlimitedChecks.PROPERTY,
             ClientProperties.REMAINING_DELAY,
+            TimeToLive.APPLIED,
+            TimeToLive.START,
             LiteTopics.PROPERTY,
             LiteTopics.OFFSET);
 

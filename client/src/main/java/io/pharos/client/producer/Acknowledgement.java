@@ -5,6 +5,7 @@ import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.timer.TimerNames;
 import java.util.List;
@@ -23,6 +24,7 @@ record Acknowledgement(
         boolean isDeduplicated,
         boolean isBatchTopic,
         boolean replacedTimer,
+        boolean appliesTimeToLive,
         List<Deduplication.Receipt> receipts,
         List<String> offsetIds) {
 
@@ -38,6 +40,7 @@ record Acknowledgement(
                 fields.get(Deduplication.WINDOW_FIELD) != null,
                 fields.get(TopicType.RESPONSE_FIELD) != null,
                 "true".equals(fields.get(TimerNames.REPLACED_FIELD)),
+                fields.get(TimeToLive.APPLIED_FIELD) != null,
                 receipts,
                 isTraced ? List.of(answer.msgId().split(",", -1)) : List.of());
     }

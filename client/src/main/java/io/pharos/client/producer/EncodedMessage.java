@@ -31,6 +31,7 @@ record EncodedMessage(
         boolean prioritized,
         boolean lite,
         boolean named,
+        boolean hasTimeToLive,
         long orderingHash,
         long groupHash) {
     /** No int has this value. */

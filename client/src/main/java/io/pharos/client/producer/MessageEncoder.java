@@ -6,6 +6,7 @@ import io.pharos.base.Clock;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.ClientProperties;
 import io.pharos.client.message.Message;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
@@ -80,6 +81,7 @@ final class MessageEncoder {
                 prioritized,
                 lite,
                 message.timerName().isPresent(),
+                message.properties().containsKey(TimeToLive.REQUESTED),
                 hashOf(lite ? message.liteTopic() : message.orderingKey()),
                 hashOf(message.timerName().or(message::idempotencyKey)));
     }

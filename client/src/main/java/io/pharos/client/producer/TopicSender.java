@@ -77,6 +77,7 @@ final class TopicSender {
     private @Nullable Boolean isDeduplicated;
 
     private boolean isAskingForWindow;
+    private boolean hasSentTimeToLive;
     private boolean isReleased;
     private long usedNanos;
     private boolean ticking;
@@ -115,6 +116,7 @@ final class TopicSender {
                 watch(wireTopic, this::routeChanged);
             }
             pending++;
+            hasSentTimeToLive |= send.message.hasTimeToLive();
             if (send.message.isOrdered()) {
                 if (ordered.add(send) && wakings == 0) {
                     dispatchOrdered(send.startNanos);
@@ -346,6 +348,9 @@ final class TopicSender {
         batch.broker.succeeded();
         batch.broker.hasBatchTopic = response.isBatchTopic();
         lastFailure = null;
+        if (hasSentTimeToLive && !response.appliesTimeToLive()) {
+            failWithTimeToLive(batch);
+        }
         int count = batch.sends.size() - batch.expired;
         context.metrics().sent(topic, count, context.clock().monotonicNanos() - batch.startNanos);
         pending -= count;
@@ -358,6 +363,21 @@ final class TopicSender {
             completions.acknowledgeLater(batch, topic, response);
         }
         dispatch();
+    }
+
+    /** The broker has taken the time to live for an ordinary property. The other messages of the batch are not affected. */
+    private void failWithTimeToLive(Batch batch) {
+        List<PendingSend> ignored = batch.sends.stream()
+                .filter(send -> !send.finished && send.message.hasTimeToLive())
+                .toList();
+        batch.expired += ignored.size();
+        fail(
+                ignored,
+                () -> new BrokerException(
+                        batch.broker.address,
+                        ResponseCode.MESSAGE_ILLEGAL,
+                        "broker [" + batch.queue.brokerName()
+                                + "] has stored the message, but will not let it expire; a time to live needs Pharos 1.5 or later"));
     }
 
     /** Woken threads send again at once. The first of them would otherwise take the free request for its one message. */

@@ -12,8 +12,10 @@ import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.protocol.broker.SendMessage;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.quota.UrgentSend;
 import io.pharos.protocol.message.BatchBody;
 import java.nio.ByteBuffer;
@@ -101,6 +103,27 @@ class ProducerSimulationTest {
         cluster.calls.get(0).respond(STORED);
 
         assertThat(cluster.calls).extracting(call -> bodies(call).size()).containsExactly(1, 1, 98);
+    }
+
+    @Test
+    void timeToLiveThatABrokerIgnoresFailsOnlyItsMessage() {
+        cluster.route(Map.of("a", 6));
+        Message expiring = PLAIN.withTimeToLive(Duration.ofNanos(1));
+        assertThat(expiring.timeToLive()).contains(Duration.ofMillis(1));
+        var confirmed = send(expiring);
+        var unused = send(PLAIN);
+        var ignored = send(expiring);
+        var neighbor = send(PLAIN);
+        ExtFields.Builder fields = ExtFields.builder().put(TimeToLive.APPLIED_FIELD, true);
+        STORED.ext().forEach(fields::put);
+
+        cluster.calls.get(0).respond(Reply.ok(fields.build()));
+        cluster.calls.get(2).respond(STORED);
+
+        assertThat(confirmed).succeedsWithin(CALLBACK);
+        assertThat(neighbor).succeedsWithin(CALLBACK);
+        assertThat(ignored).failsWithin(CALLBACK).withThrowableThat().withMessageContaining("will not let it expire");
+        assertThat(cluster.calls).extracting(call -> bodies(call).size()).containsExactly(1, 1, 2);
     }
 
     @Test

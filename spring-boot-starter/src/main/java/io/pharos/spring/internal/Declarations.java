@@ -4,6 +4,7 @@ import io.pharos.admin.AdminFailure;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.Namespace;
 import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.spring.DeclaredGroup;
 import io.pharos.spring.DeclaredTopic;
 import io.pharos.spring.PharosConnections;
@@ -48,14 +49,13 @@ public final class Declarations
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (properties.admin().autoCreate()) {
-            beans.getBeansOfType(DeclaredTopic.class).forEach(this::add);
-        }
+        addTopics(false);
         // A base group must exist before its lanes.
         beans.getBeansOfType(DeclaredGroup.class).entrySet().stream()
                 .sorted(Comparator.comparing(
                         bean -> bean.getValue().attributes().containsKey(LaneSettings.OF)))
                 .forEach(bean -> add(bean.getKey(), bean.getValue()));
+        addTopics(true);
         pending.forEach((connection, declarations) -> {
             try {
                 declarations.apply();
@@ -73,6 +73,17 @@ public final class Declarations
                 retry.start(declarations::apply, true);
             }
         });
+    }
+
+    /** A topic that keeps messages for groups needs those groups first. */
+    private void addTopics(boolean namingGroups) {
+        if (properties.admin().autoCreate()) {
+            beans.getBeansOfType(DeclaredTopic.class).forEach((bean, topic) -> {
+                if (topic.attributes().containsKey(TopicHold.GROUPS_ATTRIBUTE) == namingGroups) {
+                    add(bean, topic);
+                }
+            });
+        }
     }
 
     private void add(String bean, DeclaredTopic declared) {

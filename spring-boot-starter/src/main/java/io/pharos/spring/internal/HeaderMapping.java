@@ -40,8 +40,8 @@ public final class HeaderMapping {
             Map.entry(PharosHeaders.RECEIVED_TIMER_NAME, ReceivedMessage::timerName));
 
     /** As properties, a forwarding listener would act on them. */
-    private static final Set<String> SENDER_ONLY =
-            Set.of(PharosHeaders.IDEMPOTENCY_KEY, PharosHeaders.DELAY, PharosHeaders.TIMER_NAME);
+    private static final Set<String> SENDER_ONLY = Set.of(
+            PharosHeaders.IDEMPOTENCY_KEY, PharosHeaders.DELAY, PharosHeaders.TIMER_NAME, PharosHeaders.TIME_TO_LIVE);
 
     private static final Set<String> NOT_SENT = Set.of(
             MessageHeaders.ID,
@@ -92,17 +92,20 @@ public final class HeaderMapping {
             case PharosHeaders.IDEMPOTENCY_KEY -> message.withIdempotencyKey(text(name, value));
             case PharosHeaders.TIMER_NAME -> message.withTimerName(text(name, value));
             case PharosHeaders.RECEIVED_MESSAGE_ID -> message.withSourceId(value.toString());
-            case PharosHeaders.DELAY -> {
-                if (!(value instanceof Duration delay)) {
-                    throw unwritable(name, value, "a Duration");
-                }
-                yield message.withDelay(delay);
-            }
+            case PharosHeaders.DELAY -> message.withDelay(duration(name, value));
+            case PharosHeaders.TIME_TO_LIVE -> message.withTimeToLive(duration(name, value));
             default ->
                 RECEIVED.containsKey(name) || NOT_SENT.contains(name)
                         ? message
                         : message.withProperty(name, text(name, value));
         };
+    }
+
+    private static Duration duration(String name, Object value) {
+        if (value instanceof Duration duration) {
+            return duration;
+        }
+        throw unwritable(name, value, "a Duration");
     }
 
     private static String text(String name, Object value) {

@@ -6,11 +6,13 @@ import io.pharos.admin.Topics;
 import io.pharos.admin.internal.declaration.TopicHistory;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Namespace;
+import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.spring.DeclaredTopic;
 import io.pharos.spring.PharosConnections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,14 @@ final class TopicDeclaration {
             Namespace namespace,
             PharosConnections connections,
             Consumer<Runnable> afterListeners) {
-        this.declared = declared;
+        String groups = declared.attributes().get(TopicHold.GROUPS_ATTRIBUTE);
+        this.declared = groups == null
+                ? declared
+                : declared.withAttribute(
+                        TopicHold.GROUPS_ATTRIBUTE,
+                        TopicHold.parseGroups(groups).stream()
+                                .map(namespace::wrap)
+                                .collect(Collectors.joining(TopicHold.SEPARATOR)));
         this.connections = connections;
         this.afterListeners = afterListeners;
         name = namespace.wrap(declared.name());

@@ -9,6 +9,7 @@ import io.pharos.protocol.broker.ViewMessageById;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
@@ -16,6 +17,7 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
 import io.pharos.protocol.route.Names;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -79,17 +81,21 @@ public final class Resender {
      */
     public static Copy sendRetry(
             BrokerClient target, String group, String origin, MessageRecord record, int retries, long dueMillis) {
+        Map<String, String> added = new HashMap<>(Map.of(
+                MessageProperties.TIMER_DELIVER_MILLIS,
+                Long.toString(dueMillis),
+                MessageProperties.RETRY_TOPIC,
+                origin));
+        Map<String, String> own = MessageProperties.parse(record.properties());
+        TimeToLive.carryOver(record, own);
+        added.computeIfAbsent(TimeToLive.START, own::get);
         return send(
                 target,
                 PRODUCER_GROUP,
                 Names.RETRY + group,
                 ANY_QUEUE,
                 record,
-                Map.of(
-                        MessageProperties.TIMER_DELIVER_MILLIS,
-                        Long.toString(dueMillis),
-                        MessageProperties.RETRY_TOPIC,
-                        origin),
+                added,
                 Attempts.unlimited(record.reconsumeTimes() + retries));
     }
 

@@ -2,6 +2,7 @@ package io.pharos.app.internal.messaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pharos.app.internal.cli.Times;
 import io.pharos.client.PharosClient;
 import io.pharos.client.message.Message;
 import io.pharos.client.message.SendReceipt;
@@ -58,6 +59,12 @@ public final class ProduceCommand extends MessagingCommand {
             paramLabel = "N",
             description = "On a priority topic, a higher one is delivered first.")
     private @Nullable Integer priority;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "A time to live that is shorter than the topic's, such as 30s.")
+    private @Nullable String ttl;
 
     @Option(names = "--lite", paramLabel = "NAME", description = "Sends to this lite topic of the topic.")
     private @Nullable String lite;
@@ -186,6 +193,7 @@ public final class ProduceCommand extends MessagingCommand {
         Message message = timing.apply(Message.of(topic, bytes));
         message = tag == null ? message : message.withTag(tag);
         message = key == null ? message : message.withKeys(key);
+        message = ttl == null ? message : message.withTimeToLive(Times.duration(ttl));
         for (Map.Entry<String, String> property : properties.entrySet()) {
             message = message.withProperty(property.getKey(), property.getValue());
         }

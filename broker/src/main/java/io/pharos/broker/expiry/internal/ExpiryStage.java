@@ -6,7 +6,7 @@ import io.pharos.broker.message.internal.SendChecks;
 import io.pharos.broker.message.internal.SendStage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
-import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
@@ -63,7 +63,9 @@ public final class ExpiryStage implements SendStage {
                     : ofNew(message.properties(), send.topic(), limit, isMoved);
             stamped.add(SendStage.rewritten(message, message.queueId(), properties));
         }
-        return next.store(stamped);
+        boolean isRequested =
+                messages.stream().anyMatch(message -> message.properties().contains(TimeToLive.REQUESTED));
+        return isRequested ? next.store(stamped).thenApply(ExpiryStage::confirming) : next.store(stamped);
     }
 
     /** Apache RocketMQ's consumers copy a message themselves if a send-back fails. Its time then counts from that failure. */
@@ -102,19 +104,20 @@ public final class ExpiryStage implements SendStage {
     }
 
     private static long checked(String requested, TopicConfig topic, long limit) {
-        long millis = TimeToLive.number(requested);
-        String name = topic.name();
-        if (millis <= 0) {
-            throw SendChecks.illegal("its time to live " + TimeToLive.REQUESTED + " is [" + Quoted.bounded(requested)
-                    + "]; use a positive number of milliseconds");
-        } else if (limit == 0) {
-            throw SendChecks.illegal("it has a time to live, but messages of topic[" + name
-                    + "] do not expire; leave it out, or run 'pharos topic update " + name + " --ttl TIME'");
-        } else if (millis > limit) {
-            throw SendChecks.illegal("its time to live of " + millis + " ms exceeds the "
-                    + topic.attributes().get(TimeToLive.ATTRIBUTE) + " of topic[" + name
-                    + "]; shorten it, or run 'pharos topic update " + name + " --ttl TIME'");
+        String problem = TimeToLive.problemOf(requested, topic.name(), limit);
+        if (problem != null) {
+            throw SendChecks.illegal(problem);
         }
-        return millis;
+        return TimeToLive.number(requested);
+    }
+
+    private static Reply confirming(Reply reply) {
+        ExtFields.Builder fields = ExtFields.builder();
+        reply.ext().forEach(fields::put);
+        return new Reply(
+                reply.code(),
+                reply.remark(),
+                fields.put(TimeToLive.APPLIED_FIELD, true).build(),
+                reply.body());
     }
 }

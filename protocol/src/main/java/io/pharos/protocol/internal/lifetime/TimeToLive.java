@@ -1,5 +1,6 @@
 package io.pharos.protocol.internal.lifetime;
 
+import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import java.time.Duration;
@@ -31,6 +32,9 @@ public final class TimeToLive {
 
     /** In a retry: when its original became visible, in milliseconds since 1970. */
     public static final String START = PREFIX + "START";
+
+    /** In the response to a send with a {@link #REQUESTED} time. Apache RocketMQ and Pharos before 1.5 ignore that time, and omit this. */
+    public static final String APPLIED_FIELD = "pharosTtl";
 
     /** The failure cause of an expired message's dead letter. */
     public static final String CAUSE = "expired before its delivery";
@@ -82,6 +86,22 @@ public final class TimeToLive {
             value = value * 10 + (digit - '0');
         }
         return value;
+    }
+
+    /** Why a topic with a time to live of {@code limit} ms, or with none, refuses a {@link #REQUESTED} time; null if it accepts it. */
+    public static @Nullable String problemOf(String requested, String topic, long limit) {
+        long millis = number(requested);
+        String remedy = ", or run 'pharos topic update " + topic + " --ttl TIME'";
+        if (millis <= 0) {
+            return "its time to live " + REQUESTED + " is [" + Quoted.bounded(requested)
+                    + "]; use a positive number of milliseconds";
+        } else if (limit == 0) {
+            return "it has a time to live, but messages of topic[" + topic + "] do not expire; leave it out" + remedy;
+        }
+        return millis <= limit
+                ? null
+                : "its time to live of " + millis + " ms exceeds the " + limit + " ms of topic[" + topic
+                        + "]; shorten it" + remedy;
     }
 
     /** Lets the properties of a record's retry expire when that record does. */
