@@ -228,6 +228,13 @@ groups:
           summary: "{{ $labels.consumer_group }} will soon lose unread messages of {{ $labels.topic }}; the cause is the {{ $labels.cause }}."
           runbook: docs/operations/monitoring.md#pharosunreadmessagesatrisk
 
+      - alert: PharosGroupHoldsLog
+        expr: max by (job, namespace, release, topic, consumer_group) (max_over_time(pharos_hold_log_bytes[3m]))
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.consumer_group }} keeps {{ $labels.topic }} beyond its retention, and with it {{ $value | humanize1024 }}B of the commit log."
+          runbook: docs/operations/monitoring.md#pharosgroupholdslog
+
       - alert: PharosGroupPaused
         expr: max by (job, namespace, release, consumer_group) (pharos_group_paused) == 1
         for: 15m

@@ -235,6 +235,19 @@ tests:
       - {alertname: PharosUnreadMessagesAtRisk, eval_time: 30m}
   - interval: 1m
     input_series:
+      - {series: 'pharos_hold_log_bytes{job="pharos",instance="a",topic="orders",consumer_group="billing"}', values: _x10 3221225472x5 stale}
+    alert_rule_test:
+      - {alertname: PharosGroupHoldsLog, eval_time: 5m}
+      - alertname: PharosGroupHoldsLog
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: pharos, topic: orders, consumer_group: billing}
+            exp_annotations:
+              summary: billing keeps orders beyond its retention, and with it 3GiB of the commit log.
+              runbook: docs/operations/monitoring.md#pharosgroupholdslog
+      - {alertname: PharosGroupHoldsLog, eval_time: 30m}
+  - interval: 1m
+    input_series:
       - {series: 'pharos_stuck_queues{job="pharos",instance="a"}', values: 0x20 1x20}
       - {series: 'pharos_stalled_queues{job="pharos",instance="b"}', values: 0x20 1x20}
     alert_rule_test:

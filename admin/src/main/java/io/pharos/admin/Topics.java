@@ -74,13 +74,16 @@ public final class Topics {
         });
     }
 
-    /** Sets these attributes, and keeps the others. A retention that would expire stored messages is refused. */
+    /** Sets these attributes, and keeps the others. A retention or a hold that would expire stored messages is refused. */
     public void setAttributes(String topic, Map<String, String> attributes) {
         session.change(() -> {
             TopicChange change = new TopicChange(null, null, null, null, attributes);
             // The running groups allow only a longer retention, which a group that is down then gets from the catalog.
             if (topics.retentionLosses(session.scope(), topic, change).stream().anyMatch(RetentionPreview::isCounted)) {
                 throw needsConfirmation("this retention would expire stored messages of " + topic);
+            }
+            if (!topics.holdLosses(session.scope(), topic, change).isEmpty()) {
+                throw needsConfirmation("this would expire unread messages that " + topic + " keeps for a group");
             }
             return topics.update(session.scope(), topic, change);
         });

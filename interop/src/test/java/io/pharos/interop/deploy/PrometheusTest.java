@@ -62,6 +62,8 @@ class PrometheusTest {
                         .filteredOn(metric -> !metric.equals("pharos_catalog_conflicts"))
                         // StorageCommandsTest reads this one.
                         .filteredOn(metric -> !metric.equals("pharos_backlog_at_risk_messages"))
+                        // KeepUntilConsumedTest reads this one.
+                        .filteredOn(metric -> !metric.equals("pharos_hold_log_bytes"))
                         // HttpEndpointTest reads this one.
                         .filteredOn(metric -> !metric.equals("pharos_metrics_stale_seconds"))
                         .filteredOn(name -> !name.equals("pharos_discarded_transactions_total")

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Checks tiered storage and the retention's clock of a master. */
+/** Checks tiered storage, the holds of groups and the retention's clock of a master. */
 final class StorageChecks {
     private static final String WINDOW_KEY = "tieredWindowSeconds";
 
@@ -22,10 +22,17 @@ final class StorageChecks {
         if (status == null) {
             return List.of();
         }
-        return Stream.concat(
+        Stream<Finding> faults = Stream.concat(
                         StorageProblem.of(status).stream(),
                         StorageProblem.ofUploadLag(status, Duration.ofSeconds(config.number(WINDOW_KEY))).stream())
-                .map(found -> new Finding(Finding.Check.STORAGE, broker.name(), found.problem(), found.remedy()))
+                .map(found -> new Finding(Finding.Check.STORAGE, broker.name(), found.problem(), found.remedy()));
+        return Stream.concat(faults, status.holds().stream().map(hold -> ofHold(broker, hold)))
                 .toList();
+    }
+
+    private static Finding ofHold(BrokerClient broker, StorageStatus.Hold hold) {
+        StorageProblem found = StorageProblem.of(hold);
+        return Finding.ofGroup(Finding.Check.STORAGE, hold.group(), broker + ": " + found.problem(), found.remedy())
+                .inTopic(hold.topic());
     }
 }

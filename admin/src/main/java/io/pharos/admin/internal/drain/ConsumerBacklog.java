@@ -16,6 +16,7 @@ import io.pharos.protocol.broker.CollectConsumerStatus;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.internal.group.GetGroupLag;
+import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.protocol.route.Names;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -79,6 +80,11 @@ final class ConsumerBacklog {
             if (topic.startsWith(Names.RETRY) && groups.groups().contains(topic.substring(Names.RETRY.length()))) {
                 consumers.add(topic.substring(Names.RETRY.length()));
             }
+            // A group that the topic keeps its messages for is owed them before its first start.
+            Stream.ofNullable(TopicHold.of(snapshot.topics().get(topic)))
+                    .flatMap(hold -> hold.groups().stream())
+                    .filter(groups.groups()::contains)
+                    .forEach(consumers::add);
             // Only the broker knows whether a topic has been a parent.
             boolean hasLiteGroups = ResourceNames.isUserTopic(topic, broker.ref())
                     && snapshot.runtime().supportsDrain()

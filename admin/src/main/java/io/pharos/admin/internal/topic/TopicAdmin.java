@@ -21,6 +21,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.storage.HoldChanges;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
@@ -28,6 +29,7 @@ import io.pharos.protocol.broker.QueryTopicConsumeByWho;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.catalog.kind.NoteKeys;
+import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.internal.storage.StorageStatus;
@@ -145,6 +147,7 @@ public final class TopicAdmin {
         TopicConfig fresh = settings.applyTo(defaults(topic));
         Survey<Map<String, TopicConfig>> tables = Survey.of(client, scope, broker -> broker.topicsFor(topic));
         tables.requireOneCluster();
+        tables.value().forEach((broker, topics) -> HoldChanges.checkGroups(broker, topics.get(topic), fresh));
         Map<BrokerClient, TopicConfig> elsewhere = holders(tables, topic);
         KeyMoves moves = new KeyMoves(client, waitsForKeys);
         Set<String> joining = tables.value().keySet().stream()
@@ -348,6 +351,17 @@ public final class TopicAdmin {
                 .toList();
     }
 
+    /** What a change would cost the groups for which the topic keeps unread messages, a sentence each. */
+    public List<String> holdLosses(Scope scope, String topic, TopicChange change) {
+        if (Stream.of(TopicHold.GROUPS_ATTRIBUTE, TopicHold.MAX_AGE_ATTRIBUTE)
+                .noneMatch(change.attributes()::containsKey)) {
+            return List.of();
+        }
+        return locate(scope, topic).value().entrySet().stream()
+                .flatMap(on -> HoldChanges.losses(on.getKey(), on.getValue(), change.applyTo(on.getValue())).stream())
+                .toList();
+    }
+
     private static Optional<RetentionPreview> preview(BrokerClient broker, TopicConfig current, TopicChange change) {
         String hours = change.attributes().getOrDefault(ReserveTime.ATTRIBUTE, "");
         // The broker rejects an invalid value.
@@ -396,6 +410,7 @@ public final class TopicAdmin {
 
     private List<Outcome> update(Scope scope, Survey<TopicConfig> found, String topic, TopicChange change) {
         found.requireOneCluster();
+        found.value().forEach((broker, current) -> HoldChanges.checkGroups(broker, current, change.applyTo(current)));
         Map<String, Integer> queues = new TreeMap<>();
         found.value()
                 .forEach((broker, current) ->

@@ -8,6 +8,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.admin.internal.storage.HoldChanges;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicExtension;
@@ -27,6 +28,7 @@ import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,9 @@ final class Planner {
     private final AdminClient client;
     private final List<BrokerState> brokers;
     private final List<Change> changes = new ArrayList<>();
+
+    /** By broker, the groups as they will be. */
+    private final Map<String, List<GroupConfig>> plannedGroups = new HashMap<>();
 
     Planner(AdminClient client, List<BrokerState> brokers) {
         this.client = client;
@@ -185,6 +190,10 @@ final class Planner {
             throw wanted.source()
                     .invalid("the " + TopicType.ATTRIBUTE + " of " + name + " cannot change; create a new topic");
         }
+        wanted.source().checked(() -> {
+            HoldChanges.checkGroups(broker.name(), existing, after, group -> groupAfter(broker, group));
+            return after;
+        });
         add(
                 new Target(CatalogKind.TOPIC, name),
                 after.writeQueues() > after.readQueues()
@@ -195,6 +204,13 @@ final class Planner {
                 TopicSettings.describe(after),
                 existing != null && needsConfirmation(broker, existing, after),
                 () -> putTopicInOrder(broker, request, after));
+    }
+
+    private @Nullable GroupConfig groupAfter(BrokerState broker, String name) {
+        return plannedGroups.getOrDefault(broker.name(), List.of()).stream()
+                .filter(group -> group.name().equals(name))
+                .reduce((before, after) -> after)
+                .orElse(broker.groups().get(name));
     }
 
     private void putTopicInOrder(BrokerState broker, TopicConfig request, TopicConfig after) {
@@ -247,6 +263,7 @@ final class Planner {
     private static boolean needsConfirmation(BrokerState broker, TopicConfig before, TopicConfig after) {
         long hours = ReserveTime.hoursOf(after);
         return after.readQueues() < before.readQueues()
+                || !HoldChanges.losses(broker.broker(), before, after).isEmpty()
                 || (TopicAdmin.isOrdered(before)
                         && after.writeQueues() != before.writeQueues()
                         && !new KeyMoves(broker.broker().client()).covers(before.name()))
@@ -262,6 +279,8 @@ final class Planner {
         wanted.forEach((name, group) -> select(group)
                 .forEach(broker ->
                         Objects.requireNonNull(planners.get(broker.name())).add(name, group)));
+        planners.forEach(
+                (broker, planner) -> plannedGroups.put(broker, planner.groups().toList()));
         List<GroupConfig> cluster =
                 planners.values().stream().flatMap(GroupPlanner::groups).toList();
         List<List<Change>> plans =

@@ -5,6 +5,8 @@ import io.pharos.protocol.broker.LiteGroup;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.keys.PopMode;
 import io.pharos.protocol.internal.lane.LaneSettings;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
+import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.order.Gathering;
@@ -47,7 +49,9 @@ public final class AttributeText {
                         .orElse(value);
             case ReserveTime.ATTRIBUTE -> orElse(retentionHours(value), value);
             case LiteTopics.EXPIRATION_ATTRIBUTE -> orElse(minutes(value), value);
+            case TopicHold.GROUPS_ATTRIBUTE -> value.replaceAll(" *[,;] *", TopicHold.SEPARATOR);
             case PopMode.BROADCAST,
+                    TimeToLive.DEAD_LETTER_ATTRIBUTE,
                     GroupPause.ATTRIBUTE,
                     LaneSettings.CLOSED,
                     UnorderedRead.CHECK_ATTRIBUTE,

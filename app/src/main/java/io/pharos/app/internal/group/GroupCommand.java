@@ -8,6 +8,7 @@ import io.pharos.admin.internal.group.GroupKeys;
 import io.pharos.admin.internal.group.GroupSelection;
 import io.pharos.admin.internal.group.LaneAdmin;
 import io.pharos.admin.internal.group.QueueAges;
+import io.pharos.admin.internal.storage.HoldChanges;
 import io.pharos.app.internal.cli.AttributeText;
 import io.pharos.app.internal.cli.ClientCommand;
 import io.pharos.app.internal.cli.CommandGroup;
@@ -302,6 +303,8 @@ public final class GroupCommand extends CommandGroup {
                     .value()
                     .map(GroupAdmin.Group::lag)
                     .orElse(null);
+            HoldChanges.endedByDeletion(admin(), new Scope(cluster, List.of()), name)
+                    .forEach(output()::line);
             confirm("delete group " + name + " (lag " + Objects.toString(lag, "unknown")
                     + (isLane
                             ? "; its base group gets its messages) with its offsets"

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Formats the storage status as human-readable text. */
 public final class StorageText {
@@ -81,7 +82,10 @@ public final class StorageText {
 
     private static List<String> notices(StorageStatus storage) {
         List<String> notices = new ArrayList<>();
-        StorageProblem.of(storage).forEach(found -> notices.add(found.problem() + "; " + found.remedy()));
+        Stream.concat(
+                        StorageProblem.of(storage).stream(),
+                        storage.holds().stream().map(StorageProblem::of))
+                .forEach(found -> notices.add(found.problem() + "; " + found.remedy()));
         storage.topics().stream()
                 .filter(topic -> topic.inherited() && topic.retentionHours() == storage.retentionHours())
                 .forEach(

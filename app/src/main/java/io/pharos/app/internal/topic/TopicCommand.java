@@ -152,6 +152,11 @@ public final class TopicCommand extends CommandGroup {
                 losses.forEach(preview -> preview.describe().forEach(output()::line));
                 risks.add("change the retention of " + topic + ", which expires its older messages for good");
             }
+            List<String> released = topics.holdLosses(scope.get(), topic, change);
+            if (!released.isEmpty()) {
+                released.forEach(output()::line);
+                risks.add("stop keeping unread messages of " + topic + ", which expires them for good");
+            }
             if (!risks.isEmpty()) {
                 confirm(String.join(", and ", risks));
             }

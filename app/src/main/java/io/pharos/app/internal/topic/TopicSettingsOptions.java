@@ -1,12 +1,17 @@
 package io.pharos.app.internal.topic;
 
 import io.pharos.admin.internal.cluster.Permissions;
+import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.app.internal.cli.AttributeText;
 import io.pharos.protocol.extension.Deduplication;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
+import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.protocol.internal.message.TopicType;
 import io.pharos.protocol.internal.storage.ReserveTime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +58,47 @@ final class TopicSettingsOptions {
             description = "How long messages are kept: whole hours or days, such as 12h or 30d, forever, or default.")
     private @Nullable String retention;
 
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "New messages are not delivered after this time: 1s to 365d, such as 10m, or off.")
+    private @Nullable String ttl;
+
+    @Option(
+            names = "--keep-for",
+            paramLabel = "GROUP",
+            split = ",",
+            description = "Keeps the unread messages of these groups beyond the retention.")
+    private List<String> keepFor = new ArrayList<>();
+
+    @Option(
+            names = "--keep-max-age",
+            paramLabel = "TIME",
+            description = "The age up to which --keep-for applies: whole hours or days, such as 30d, or off.")
+    private @Nullable String keepMaxAge;
+
+    private void addLifetime() {
+        if (ttl != null) {
+            if (TimeToLive.parse(ttl) < 0) {
+                throw AdminException.invalid("--ttl must be " + TimeToLive.EXPECTED);
+            }
+            attributes.put(TimeToLive.ATTRIBUTE, ttl);
+        }
+        if (!keepFor.isEmpty()) {
+            keepFor.forEach(ResourceNames::checkGroup);
+            attributes.put(TopicHold.GROUPS_ATTRIBUTE, String.join(TopicHold.SEPARATOR, keepFor));
+        }
+        if (keepMaxAge != null) {
+            if (TopicHold.parseAge(keepMaxAge) < 0) {
+                throw AdminException.invalid("--keep-max-age must be " + TopicHold.EXPECTED_AGE);
+            }
+            attributes.put(TopicHold.MAX_AGE_ATTRIBUTE, keepMaxAge);
+        }
+    }
+
     TopicChange get() {
         attributes = new TreeMap<>(AttributeText.normalize(attributes));
+        addLifetime();
         if (retention != null) {
             long hours = AttributeText.retentionHours(retention)
                     .orElseThrow(() -> AdminException.invalid(

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The routes under {@code /api/topics}, except those for messages. */
 final class TopicApi {
@@ -118,13 +118,12 @@ final class TopicApi {
                     409, "force", "fewer read queues hide the messages in the removed ones from consumers; confirm it");
         }
         List<RetentionPreview> losses = topics.retentionLosses(scope(input), name, change);
-        if (!losses.isEmpty() && !input.flag("expire")) {
-            throw new ApiException(
-                    409,
-                    "expire",
-                    losses.stream()
-                            .flatMap(preview -> preview.describe().stream())
-                            .collect(Collectors.joining(" ")));
+        List<String> lost = Stream.concat(
+                        losses.stream().flatMap(preview -> preview.describe().stream()),
+                        topics.holdLosses(scope(input), name, change).stream())
+                .toList();
+        if (!lost.isEmpty() && !input.flag("expire")) {
+            throw new ApiException(409, "expire", String.join(" ", lost));
         }
         return topics.updateAsConfirmed(scope(input), name, change.confirming(hidesQueues, !losses.isEmpty()));
     }
