@@ -46,6 +46,8 @@ public final class Applications {
             Map.entry("http-keyless", HttpApplications::sendWithoutKeys),
             Map.entry("transactions", PharosApplications::sendTransactions),
             Map.entry("apache-transactions", ApacheApplications::sendTransactions),
+            Map.entry("deadlines", TimerApplications::keepDeadlines),
+            Map.entry("deadline-audit", TimerApplications::audit),
             Map.entry("checker", PharosApplications::startChecker),
             Map.entry("dead-letters", PharosApplications::auditDeadLetters),
             Map.entry("probe", RevokedUsers::start),

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** What applications and the operator have seen in one run, and what was done to the servers. The rules judge only this. */
 public final class History {
     public final List<Send> sends = new ArrayList<>();
+    public final List<Deadline> deadlines = new ArrayList<>();
     public final List<Reading> readings = new ArrayList<>();
     public final List<Outage> outages = new ArrayList<>();
     public final List<Command> commands = new ArrayList<>();

@@ -19,6 +19,7 @@ public enum Row {
     OFFSET_FLUSH,
     TRANSACTION,
     ONE_WAY,
+    NAMED_TIMER("NamedTimerTest", "GeneratedUserTest"),
 
     RETENTION("GeneratedUserTest"),
     OPERATOR_SKIP("GeneratedUserTest"),

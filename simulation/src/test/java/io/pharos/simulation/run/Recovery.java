@@ -72,6 +72,7 @@ final class Recovery {
         }
         followRemedies();
         audit();
+        auditDeadlines();
         applications.stopAll();
         return findings;
     }
@@ -162,6 +163,24 @@ final class Recovery {
         if (!loss.isAnyMissing()) {
             checkLag();
         }
+    }
+
+    /** A drain gives a timer its due time on another clock, so this waits for the timers that the brokers list. */
+    private void auditDeadlines() {
+        if (history.deadlines.isEmpty()) {
+            return;
+        }
+        applications.start("deadline-audit");
+        for (int waited = 0; waited < 4 * DELIVERY_SECONDS; waited += 30) {
+            Time.sleep(30);
+            if (operator.run("timer list " + Names.DEADLINES + " --limit 1 -o json")
+                            .output
+                            .indexOf("\"timers\":[]")
+                    >= 0) {
+                break;
+            }
+        }
+        Time.sleep(30);
     }
 
     private void checkLag() {

@@ -22,6 +22,7 @@ import io.pharos.simulation.rule.OrderRule;
 import io.pharos.simulation.rule.RepeatRule;
 import io.pharos.simulation.rule.ReplicaRule;
 import io.pharos.simulation.rule.SendRule;
+import io.pharos.simulation.rule.TimerRule;
 import io.pharos.simulation.scenario.Names;
 import io.pharos.simulation.scenario.Scenario;
 import io.pharos.simulation.scenario.Step;
@@ -108,6 +109,7 @@ public final class Run {
         Changes changes = new Changes(history);
         return Stream.of(
                         new LossRule(history, conditions).check(excuses),
+                        new TimerRule(history, conditions, excuses).check(),
                         new ReplicaRule(history, conditions).check(),
                         new RepeatRule(history, conditions, excuses).check(),
                         new OrderRule(history, conditions, changes, excuses).check(),

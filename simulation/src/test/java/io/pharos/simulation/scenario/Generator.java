@@ -37,12 +37,15 @@ public final class Generator {
 
     public static Scenario generate(long seed) {
         Script script = new Script(seed);
-        String subject =
-                System.getProperty("subject", script.oneOf(List.of("order", "catalog", "delivery", "delivery")));
+        String drawn = script.oneOf(List.of("order", "catalog", "delivery", "delivery"));
+        String subject = System.getProperty("subject", Math.floorMod(seed, 8) == 7 ? "timers" : drawn);
         switch (subject) {
             case "order", "catalog" -> new Generator(script, subject.equals("order")).write();
             case "delivery" -> new DeliveryScenario(script).write();
-            default -> throw new IllegalArgumentException("the subject must be order, catalog or delivery: " + subject);
+            case "timers" -> new TimerScenario(script).write();
+            default ->
+                throw new IllegalArgumentException(
+                        "the subject must be order, catalog, delivery or timers: " + subject);
         }
         return script.scenario();
     }

@@ -13,6 +13,9 @@ public final class Names {
     /** Is deleted and created again. Some of its messages are timed. */
     public static final String SCRATCH = "scratch";
 
+    /** Has the timers with names. Only a scenario that uses it creates it. */
+    public static final String DEADLINES = "deadlines";
+
     /** Revoked users try to send to it. */
     public static final String PROBE = "probe";
 
