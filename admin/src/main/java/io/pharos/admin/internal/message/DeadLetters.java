@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetters {
     private static final int MAX_CAUSES = 1_000;
 
-    /** The first word, which may be the type of an exception, and the rest up to a digit. */
-    private static final Pattern KIND = Pattern.compile("\\S+\\D*");
+    /** The first word, which may be the type of an exception or an HTTP status, and the rest up to a digit. */
+    private static final Pattern KIND = Pattern.compile("(?:HTTP )?\\S+\\D*");
 
     private final AdminClient client;
 
