@@ -12,6 +12,7 @@ import io.pharos.broker.frontend.internal.message.PreparedMessage;
 import io.pharos.broker.frontend.internal.message.ReservedProperties;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.message.MessageProperties;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,6 +45,7 @@ final class MessageFields {
             "priority",
             "delay",
             "deliverAt",
+            "ttl",
             "idempotencyKey",
             "lookupKeys");
 
@@ -54,6 +56,7 @@ final class MessageFields {
             "Pharos-Priority",
             "Pharos-Delay",
             "Pharos-Deliver-At",
+            "Pharos-TTL",
             "Idempotency-Key",
             "Pharos-Lookup-Keys");
 
@@ -83,6 +86,7 @@ final class MessageFields {
     private @Nullable Integer priority;
     private @Nullable String delay;
     private @Nullable String deliverAt;
+    private @Nullable String ttl;
     private @Nullable String idempotencyKey;
     private List<String> lookupKeys = List.of();
 
@@ -99,6 +103,7 @@ final class MessageFields {
                 case "priority" -> message.priority = json.number(0, Integer.MAX_VALUE);
                 case "delay" -> message.delay = json.string();
                 case "deliverAt" -> message.deliverAt = json.string();
+                case "ttl" -> message.ttl = json.string();
                 case "idempotencyKey" -> message.idempotencyKey = json.string();
                 case "lookupKeys" -> message.lookupKeys = json.list(JsonBody::string);
                 default -> message.readBody(name, json);
@@ -130,6 +135,7 @@ final class MessageFields {
         message.tag = header(headers, "Pharos-Tag");
         message.delay = header(headers, "Pharos-Delay");
         message.deliverAt = header(headers, "Pharos-Deliver-At");
+        message.ttl = header(headers, "Pharos-TTL");
         message.idempotencyKey = header(headers, "Idempotency-Key");
         String lookupKeys = header(headers, "Pharos-Lookup-Keys");
         if (lookupKeys != null) {
@@ -226,6 +232,9 @@ final class MessageFields {
             throw ProblemCode.INVALID_MESSAGE.because("the tag must not be blank");
         }
         builder.addSearchable(storedProperties(), Objects.requireNonNullElse(tag, ""), allLookupKeys());
+        if (ttl != null) {
+            builder.addSystemProperty(TimeToLive.REQUESTED, Long.toString(parseDuration("the ttl", ttl)), "the ttl");
+        }
         boolean isTimed = delay != null || deliverAt != null;
         if (priority != null && (isTimed || key != null)) {
             throw ProblemCode.INVALID_MESSAGE.because(
@@ -257,7 +266,9 @@ final class MessageFields {
 
     private Map<String, String> storedProperties() {
         properties.forEach((name, value) -> {
-            if (ReservedProperties.isHidden(name) || name.equals(Deduplication.IDEMPOTENCY_KEY)) {
+            if (ReservedProperties.isHidden(name)
+                    || name.equals(Deduplication.IDEMPOTENCY_KEY)
+                    || name.equals(TimeToLive.REQUESTED)) {
                 throw ProblemCode.INVALID_MESSAGE.because("the property name " + name + " is reserved; use another");
             }
             if (value.isEmpty()) {
@@ -299,10 +310,14 @@ final class MessageFields {
     }
 
     private static long parseDelay(String text) {
+        return parseDuration("the delay", text);
+    }
+
+    private static long parseDuration(String what, String text) {
         Duration duration = DurationText.parse(text);
         if (duration == null) {
             throw ProblemCode.INVALID_MESSAGE.because(
-                    "the delay [" + Quoted.bounded(text) + "] is not a duration such as " + DurationText.EXAMPLES);
+                    what + " [" + Quoted.bounded(text) + "] is not a duration such as " + DurationText.EXAMPLES);
         }
         return duration.toMillis();
     }

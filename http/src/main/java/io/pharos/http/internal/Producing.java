@@ -15,6 +15,8 @@ import io.pharos.broker.frontend.internal.send.SendTargets;
 import io.pharos.broker.frontend.internal.send.TopicSends;
 import io.pharos.broker.frontend.internal.send.WholeBatches;
 import io.pharos.broker.send.internal.UniqueKeys;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
+import io.pharos.protocol.message.MessageProperties;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.ZoneId;
@@ -143,6 +145,11 @@ final class Producing {
                             + " a key asks for order, so use lookupKeys or Pharos-Lookup-Keys for one that only finds the message");
         }
         topic.checkAccepts(message.kind());
+        String ttl = MessageProperties.get(message.properties(), TimeToLive.REQUESTED);
+        String problem = ttl == null ? null : TimeToLive.problemOf(ttl, topic.name(), topic.ttlMillis());
+        if (problem != null) {
+            throw ProblemCode.INVALID_MESSAGE.because("a message is refused: " + problem);
+        }
         if (message.idempotencyKey() != null && topic.lacksWindow()) {
             throw ProblemCode.NO_DEDUP_WINDOW.because("topic[" + topic.name()
                     + "] has no deduplication window, so an idempotency key would have no effect");

@@ -97,7 +97,11 @@ class HttpApiTest {
     void start(@TempDir Path directory) throws IOException {
         cluster = TestCluster.local(directory)
                 .brokerClock(clock)
-                .brokerSettings("traceTopicEnable=true", "enablePropertyFilter=true", "maxMessageSize=500000")
+                .brokerSettings(
+                        "traceTopicEnable=true",
+                        "enablePropertyFilter=true",
+                        "maxMessageSize=500000",
+                        "clockJumpHoldSeconds=0")
                 .masterWithSlaves("a", 1)
                 .master("b", "timerMaxDelaySec=172800")
                 .start();
@@ -489,6 +493,25 @@ class HttpApiTest {
         assertThat(Instant.parse(messages.get(0).get("deliverAt").asText())).isEqualTo(due);
         a.recall("timed", delivered).refused(NOT_RECALLABLE);
         a.recall("timed", "nonsense").refused(ProblemCode.INVALID_REQUEST);
+    }
+
+    @Test
+    void expiredMessagesAreNotReceived() {
+        topicOnB("codes", "message.ttl=1h");
+        topic("lasting");
+        a.send("codes", "header", "Pharos-TTL", "1m").ok();
+        a.batch("codes", "{'text':'field','ttl':'1m'}", "{'text':'default'}").ok();
+        a.batch("codes", "{'text':'good'}", "{'text':'long','ttl':'2h'}")
+                .refused(INVALID_MESSAGE, "exceeds")
+                .storedNothing();
+        a.send("codes", "x", "Pharos-TTL", "soon").refused(INVALID_MESSAGE, "the ttl [soon]");
+        a.send("lasting", "x", "Pharos-TTL", "1m").refused(INVALID_MESSAGE, "do not expire");
+
+        clock.skip(Duration.ofMinutes(2).toMillis());
+
+        List<JsonNode> messages = a.receive("codes", "codes", 1);
+        assertThat(texts(messages)).containsExactly("default");
+        assertThat(messages.get(0).toString()).doesNotContain("PHAROS_TTL");
     }
 
     @Test
