@@ -36,9 +36,6 @@ final class ExplainCommand extends ClientCommand {
             description = "As for a client at this address (IP or IP:PORT).")
     private @Nullable String client;
 
-    @Option(names = "--json", description = "Prints the raw response (docs/reference/protocol-extensions.md).")
-    private boolean json;
-
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
@@ -50,7 +47,7 @@ final class ExplainCommand extends ClientCommand {
         ByteBuffer body = query();
         RouteExplanation explanation =
                 AdminClient.decode("the name server", body.duplicate(), RouteExplanation::decode);
-        if (json || output().isJson()) {
+        if (output().isJson()) {
             commandLine()
                     .getOut()
                     .println(Terminal.safeJson(

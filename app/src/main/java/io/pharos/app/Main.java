@@ -4,6 +4,7 @@ import io.pharos.app.internal.access.AclCommand;
 import io.pharos.app.internal.access.UserCommand;
 import io.pharos.app.internal.apply.ApplyCommand;
 import io.pharos.app.internal.apply.ExportCommand;
+import io.pharos.app.internal.cli.CommandGroup;
 import io.pharos.app.internal.cli.Environment;
 import io.pharos.app.internal.cli.Terminal;
 import io.pharos.app.internal.cli.Times;
@@ -103,10 +104,11 @@ public final class Main {
      * @param err for errors and warnings
      * @return the exit code
      */
-    static int run(Environment environment, PrintWriter out, PrintWriter err, String... args) {
-        for (int i = 0; i < args.length; i++) {
+    static int run(Environment environment, PrintWriter out, PrintWriter err, String... typed) {
+        String[] args = NameCompletion.withConnection(normalized(typed));
+        for (int i = 0; i < typed.length; i++) {
             // The JVM puts the replacement character where it cannot decode an argument.
-            if (args[i].indexOf('\uFFFD') >= 0) {
+            if (typed[i].indexOf('\uFFFD') >= 0) {
                 err.println(
                         "pharos: argument " + (i + 1) + " is not valid text in this locale; set LC_ALL to a locale with"
                                 + " your terminal's encoding, such as C.UTF-8, or pass a message body on standard input");
@@ -120,6 +122,7 @@ public final class Main {
             commands.keySet().retainAll(Set.of(args[0]));
         }
         commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
+        CommandSections.install(line);
         line.setOut(out)
                 .setErr(err)
                 .setExpandAtFiles(mayStartServer(args) || (args.length > 0 && args[0].equals("explain")))
@@ -128,6 +131,14 @@ public final class Main {
                 .registerConverter(Instant.class, text -> Times.instant(text, Clock.system()))
                 .setParameterExceptionHandler((failure, arguments) -> badOption(failure, err));
         return execute(line, err, args);
+    }
+
+    /** See {@link Arguments#normalize}. */
+    static String[] normalized(String[] typed) {
+        return Arguments.normalize(
+                typed,
+                name -> commands().getOrDefault(name, Object::new).get() instanceof CommandGroup,
+                name -> SERVERS.contains(name) || name.equals("push"));
     }
 
     /** All commands, in the order of the help text. */
@@ -161,30 +172,30 @@ public final class Main {
         commands.put("lite", LiteCommand::new);
         commands.put("dlq", DlqCommand::new);
         commands.put("transaction", TransactionCommand::new);
-        commands.put("quota", QuotaCommand::new);
-        commands.put("storage", StorageCommand::new);
-        commands.put("restore", RestoreCommand::new);
         commands.put("user", UserCommand::new);
         commands.put("acl", AclCommand::new);
+        commands.put("quota", QuotaCommand::new);
         commands.put("export", ExportCommand::new);
         commands.put("apply", ApplyCommand::new);
+        commands.put("config", ConfigCommand::new);
+        commands.put("kv", KvCommand::new);
         commands.put("cluster", ClusterCommand::new);
-        commands.put("replica", ReplicaCommand::new);
-        commands.put("controller", ControllersCommand::new);
-        commands.put("mirror", MirrorCommand::new);
         commands.put("doctor", DoctorCommand::new);
-        commands.put("recover", RecoveryCommand::new);
+        commands.put("explain", ExplainCommand::new);
+        commands.put("storage", StorageCommand::new);
         commands.put("ok-to-stop", OkToStopCommand::new);
         commands.put("restart", RestartCommand::new);
         commands.put("drain", DrainCommand::new);
         commands.put("undrain", UndrainCommand::new);
+        commands.put("fence", FenceCommand::new);
+        commands.put("replica", ReplicaCommand::new);
+        commands.put("controller", ControllersCommand::new);
+        commands.put("mirror", MirrorCommand::new);
+        commands.put("recover", RecoveryCommand::new);
+        commands.put("restore", RestoreCommand::new);
         commands.put("migrate", MigrateCommand::new);
         commands.put("go-back", GoBackCommand::new);
-        commands.put("config", ConfigCommand::new);
-        commands.put("fence", FenceCommand::new);
-        commands.put("kv", KvCommand::new);
         commands.put("perf", PerfCommand::new);
-        commands.put("explain", ExplainCommand::new);
         commands.put("completion", CompletionCommand::new);
         commands.put("version", VersionCommand::new);
         return commands;

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 /** The root command. Without a subcommand it prints the help. */
 @Command(
         name = "pharos",
-        description = "A message queue that speaks Apache RocketMQ's remoting protocol.",
+        description = "A message queue that speaks Apache RocketMQ's protocols. To begin, run 'pharos standalone'.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionCommand.class,
         exitCodeOnInvalidInput = ServerRun.BAD_OPTION)

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tag one tag, or a subscription's expression
  * @param key one of its keys, or its ordering key
  * @param property {@code NAME=VALUE}. As in SQL, the value may be in single quotes
- * @param text a part of the body, in UTF-8 or in GB 18030, which includes GBK. The rest of the body may be binary
+ * @param text a part of the body, in UTF-8 or in GB 18030, which includes GBK, or with the escapes of JSON. The rest of the body may be binary
  */
 public record MessageFilter(
         @Nullable String tag,
@@ -31,6 +31,7 @@ public record MessageFilter(
         @Nullable String text) {
     private static final Pattern QUOTED = Pattern.compile("'((?:[^']|'')*+)'");
     private static final Pattern OTHER_SQL = Pattern.compile("^[^=]*[<>!]=|^[^=]*==|\\s(?i:AND|OR)\\s");
+    private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|([/\"\\\\]))");
     private static final List<Charset> CHARSETS = Stream.of("UTF-8", "GB18030")
             .filter(Charset::isSupported)
             .map(Charset::forName)
@@ -73,12 +74,22 @@ public record MessageFilter(
         return value.equals(MessageProperties.get(record.properties(), pair[0].strip()));
     }
 
+    /** PHP and Python write Chinese characters in JSON as escapes, and PHP also the slashes of a URL. */
+    private static String unescaped(String json) {
+        return JSON_ESCAPE
+                .matcher(json)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        escape.group(1) == null
+                                ? escape.group(2)
+                                : Character.toString(Integer.parseInt(escape.group(1), 16))));
+    }
+
     private boolean hasText(StoredMessage message) {
         if (text == null) {
             return true;
         }
         if (message.bodyEncoding().equals("utf-8")) {
-            return message.body().contains(text);
+            return message.body().contains(text) || unescaped(message.body()).contains(text);
         }
         // In ISO 8859-1, a character is a byte.
         String bytes = new String(Base64.getDecoder().decode(message.body()), ISO_8859_1);

@@ -105,7 +105,7 @@ public final class MessageFinder {
         Partial<Map<BrokerClient, TopicConfig>> brokers = new TopicAdmin(client).locateReadable(topic);
         return client.gather(
                         brokers.value().keySet(),
-                        broker -> waiting(broker, new FindWaitingMessages(topic, key, false))
+                        broker -> waiting(broker, new FindWaitingMessages(topic, firstWordOf(key), false))
                                 .filter(record -> range.contains(record.storeMillis()))
                                 .flatMap(record -> filter.select(broker.name(), record).stream())
                                 .toList())
@@ -117,10 +117,17 @@ public final class MessageFinder {
         OldestMessages found = new OldestMessages(limit);
         // The index has one-second resolution, and Apache RocketMQ compares only hashes.
         QueryMessage query = new QueryMessage(
-                topic, key, limit, Math.max(0, range.fromMillis() - 1000), range.toMillis(), "K", null, false);
+                topic,
+                firstWordOf(key),
+                limit,
+                Math.max(0, range.fromMillis() - 1000),
+                range.toMillis(),
+                "K",
+                null,
+                false);
         Predicate<MessageRecord> matches = record -> hasKey(record, key) && range.contains(record.storeMillis());
         return search(topic, found, (broker, config) -> {
-            waiting(broker, new FindWaitingMessages(topic, key, false))
+            waiting(broker, new FindWaitingMessages(topic, firstWordOf(key), false))
                     .filter(matches)
                     .forEach(record -> found.offer(broker, record));
             indexed(broker, query, matches, found);
@@ -220,7 +227,12 @@ public final class MessageFinder {
 
     static boolean hasKey(MessageRecord record, String key) {
         String keys = MessageProperties.get(record.properties(), MessageProperties.KEYS);
-        return keys != null && List.of(keys.split(" ", -1)).contains(key);
+        return keys != null && (" " + keys + " ").contains(" " + key + " ");
+    }
+
+    /** Spaces separate a message's keys, so the indexes have each word of a key such as "Grace Hopper". */
+    private static String firstWordOf(String key) {
+        return key.strip().split(" ", 2)[0];
     }
 
     static boolean hasKeyOrOrderingKey(MessageRecord record, String key) {

@@ -59,8 +59,11 @@ public abstract class ClientCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             order = 101,
-            description = "table (default) or json.")
+            description = "table (default) or json. --json is short for the latter.")
     private Format format = Format.TABLE;
+
+    @Option(names = "--json", hidden = true)
+    private boolean json;
 
     @Option(
             names = {"-h", "--help"},
@@ -145,7 +148,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     protected final Output output() {
-        return new Output(commandLine(), format == Format.JSON, this::explained);
+        return new Output(commandLine(), json || format == Format.JSON, this::explained);
     }
 
     protected final Environment environment() {

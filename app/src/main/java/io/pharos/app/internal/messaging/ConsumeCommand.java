@@ -1,8 +1,5 @@
 package io.pharos.app.internal.messaging;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.pharos.app.internal.cli.Terminal;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.ConsumerBuilder;
 import io.pharos.client.consumer.LiteConsumer;
@@ -11,21 +8,15 @@ import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
-import io.pharos.client.error.CorruptMessageException;
 import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopMessage;
-import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.refusal.KnownRemarks;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,6 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "consume", description = "Prints the messages of a topic, one per line.")
 public final class ConsumeCommand extends MessagingCommand {
     private static final int MAX_POLL = 500;
+    private static final int MAX_LAST = 10_000;
     private static final Duration INVISIBLE_TIME = Duration.ofSeconds(30);
 
     /** The response codes of a broker that is busy, or is not the master for now. */
@@ -98,20 +89,17 @@ public final class ConsumeCommand extends MessagingCommand {
                     "Pops and acknowledges; --no-pop pulls and commits. Default: as the group's settings need it.")
     private @Nullable Boolean pop;
 
-    private boolean corrupt;
+    @Option(names = "--last", paramLabel = "N", description = "Prints the newest N messages, and exits.")
+    private @Nullable Integer last;
 
-    private record Printed(
-            String id,
-            String topic,
-            String broker,
-            int queueId,
-            long offset,
-            Instant storeTime,
-            @Nullable String tag,
-            List<String> keys,
-            Map<String, String> properties,
-            String bodyEncoding,
-            String body) {}
+    @Option(names = "--raw", description = "Prints bodies unchanged, as for jq, and ends each text with a line break.")
+    private boolean raw;
+
+    /** Kafka's name for the default. */
+    @Option(names = "--from-beginning", hidden = true)
+    private boolean fromBeginning;
+
+    private @Nullable BodyPrinter printer;
 
     @Override
     String topic() {
@@ -129,12 +117,34 @@ public final class ConsumeCommand extends MessagingCommand {
         if (pop != null && (group == null || !lite.isEmpty())) {
             throw usage("--pop and --no-pop need --group, and exclude --lite");
         }
+        if (fromBeginning && !from.equals(Start.EARLIEST)) {
+            throw usage("give either --from or --from-beginning");
+        }
+        if (raw && output().isJson()) {
+            throw usage("--raw prints only bodies; leave it out, or the JSON output");
+        }
+        if (last != null) {
+            return printNewest(client, last);
+        }
         if (!lite.isEmpty()) {
             return receiveLite(client);
         }
         ConsumerBuilder builder = consumer(client, group);
         (sql == null ? builder.subscribe(topic, tags) : builder.subscribeWhere(topic, sql)).startFrom(from.position());
         return group == null ? pull(builder) : readInGroup(client, group, builder);
+    }
+
+    private int printNewest(PharosClient client, int wanted) {
+        if (wanted < 1 || wanted > MAX_LAST) {
+            throw usage("--last must be from 1 to " + MAX_LAST + "; for more, give --from with a time such as 15m");
+        }
+        if (Stream.of("--group", "--from", "--from-beginning", "--tag", "--sql", "--lite", "--count", "--idle")
+                .anyMatch(commandLine().getParseResult()::hasMatchedOption)) {
+            throw usage("--last takes no group, start, end or filter; to filter, use 'pharos message find --backward'");
+        }
+        PollConsumer consumer = consumer(client, null).manualCommit().startPolling();
+        NewestMessages.read(consumer, client.queues(topic), wanted).forEach(printer()::print);
+        return exitCode();
     }
 
     private int readInGroup(PharosClient client, String name, ConsumerBuilder builder) throws InterruptedException {
@@ -195,8 +205,8 @@ public final class ConsumeCommand extends MessagingCommand {
         while (remaining > 0) {
             List<ReceivedMessage> messages =
                     next.apply(idle == null ? Duration.ofSeconds(1) : idle, (int) Math.min(remaining, MAX_POLL));
-            messages.forEach(this::print);
-            if (commandLine().getOut().checkError()) {
+            messages.forEach(printer()::print);
+            if (printer().isClosed()) {
                 return group == null ? DONE : fail("standard output is closed; the last messages were not committed");
             }
             Map<MessageQueue, PharosException> failures = consumer.fetchFailures();
@@ -219,7 +229,7 @@ public final class ConsumeCommand extends MessagingCommand {
             remaining -= messages.size();
         }
         commit.run();
-        return corrupt ? FAILED : DONE;
+        return exitCode();
     }
 
     private int receiveLite(PharosClient client) throws InterruptedException {
@@ -240,8 +250,8 @@ public final class ConsumeCommand extends MessagingCommand {
                 List<PoppedMessage> messages = pop.apply(
                         (int) Math.min(remaining, PopMessage.MAX_MESSAGES),
                         idle == null ? Duration.ofSeconds(1) : idle);
-                messages.forEach(popped -> print(popped.message()));
-                if (commandLine().getOut().checkError()) {
+                messages.forEach(popped -> printer().print(popped.message()));
+                if (printer().isClosed()) {
                     return fail("standard output is closed; the last messages were not acknowledged");
                 }
                 if (messages.isEmpty() && idle != null) {
@@ -263,7 +273,7 @@ public final class ConsumeCommand extends MessagingCommand {
                 TimeUnit.SECONDS.sleep(1);
             }
         }
-        return corrupt ? FAILED : DONE;
+        return exitCode();
     }
 
     /** Whether the brokers deny the reads of all queues, so that only an operator's change would end the wait. */
@@ -284,43 +294,14 @@ public final class ConsumeCommand extends MessagingCommand {
         }
     }
 
-    private void print(ReceivedMessage message) {
-        byte[] body;
-        try {
-            body = message.body();
-        } catch (CorruptMessageException failure) {
-            corrupt = true;
-            output().notice(String.valueOf(failure.getMessage()));
-            return;
+    private BodyPrinter printer() {
+        if (printer == null) {
+            printer = new BodyPrinter(output(), commandLine().getOut(), environment(), raw);
         }
-        String text = new String(body, UTF_8);
-        boolean isText = Arrays.equals(text.getBytes(UTF_8), body);
-        String encoded = isText ? text : Base64.getEncoder().encodeToString(body);
-        if (output().isJson()) {
-            Map<String, String> properties = new LinkedHashMap<>(message.properties());
-            message.idempotencyKey().ifPresent(key -> properties.put(Deduplication.IDEMPOTENCY_KEY, key));
-            output().json(new Printed(
-                    message.messageId(),
-                    message.topic(),
-                    message.queue().brokerName(),
-                    message.queue().queueId(),
-                    message.queueOffset(),
-                    message.storeTime(),
-                    message.tag().orElse(null),
-                    message.keys(),
-                    properties,
-                    isText ? "utf-8" : "base64",
-                    encoded));
-        } else {
-            // A pipe may end at a terminal too. Tabs are harmless there, and common in data.
-            commandLine()
-                    .getOut()
-                    .println(
-                            isText
-                                    ? Stream.of(text.split("\t", -1))
-                                            .map(Terminal::safeJson)
-                                            .collect(Collectors.joining("\t"))
-                                    : "base64:" + encoded);
-        }
+        return printer;
+    }
+
+    private int exitCode() {
+        return printer().hasMetCorrupt() ? FAILED : DONE;
     }
 }

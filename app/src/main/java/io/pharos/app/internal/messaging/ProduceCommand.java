@@ -1,6 +1,7 @@
 package io.pharos.app.internal.messaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.pharos.app.internal.cli.Times;
 import io.pharos.client.PharosClient;
@@ -9,6 +10,9 @@ import io.pharos.client.message.SendReceipt;
 import io.pharos.client.message.TimerReceipt;
 import io.pharos.client.producer.Producer;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +36,9 @@ public final class ProduceCommand extends MessagingCommand {
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "BODY", description = "Default: each non-empty input line.")
     private @Nullable String body;
+
+    @Option(names = "--file", paramLabel = "FILE", description = "Sends this file as one message; - is standard input.")
+    private @Nullable String file;
 
     @Option(names = "--tag", paramLabel = "TAG", description = "Tag that consumers can filter by.")
     private @Nullable String tag;
@@ -83,7 +90,7 @@ public final class ProduceCommand extends MessagingCommand {
     }
 
     @Override
-    int run(PharosClient client) {
+    int run(PharosClient client) throws IOException {
         // Checks the options before any input is read.
         message(new byte[1]);
         if (delay != null && deliverAt != null) {
@@ -92,8 +99,13 @@ public final class ProduceCommand extends MessagingCommand {
         if (priority != null && (delay != null || deliverAt != null)) {
             throw usage("a delayed message cannot have a priority; leave out --priority or the delay");
         }
-        if (timerName != null && (body == null || (deliverAt == null && (delay == null || delay.matches("\\d+"))))) {
-            throw usage("--timer-name needs a BODY, and --deliver-at or a --delay such as 30m");
+        if (body != null && file != null) {
+            throw usage("give either a BODY or --file");
+        }
+        if (timerName != null
+                && ((body == null && file == null)
+                        || (deliverAt == null && (delay == null || delay.matches("\\d+"))))) {
+            throw usage("--timer-name needs a BODY or --file, and --deliver-at or a --delay such as 30m");
         }
         Optional<String> wrong = wrongNameServers();
         if (wrong.isPresent()) {
@@ -105,10 +117,10 @@ public final class ProduceCommand extends MessagingCommand {
             timing = DelayOption.deliverAt(deliverAt, admin());
         }
         Producer producer = producer(client).maxMessageBytes(MAX_BODY_BYTES).start();
-        if (body == null) {
+        if (body == null && file == null) {
             return sendLines(producer);
         }
-        Message message = message(body.getBytes(UTF_8));
+        Message message = message(body == null ? read(requireNonNull(file)) : body.getBytes(UTF_8));
         TimerReceipt timer = timerName == null ? null : producer.setTimer(message);
         SendReceipt receipt = timer == null ? producer.send(message) : timer.receipt();
         if (output().isJson()) {
@@ -128,6 +140,20 @@ public final class ProduceCommand extends MessagingCommand {
         return DONE;
     }
 
+    private byte[] read(String name) throws IOException {
+        byte[] bytes;
+        try (InputStream in = name.equals("-") ? environment().in() : Files.newInputStream(Path.of(name))) {
+            bytes = in.readNBytes(MAX_BODY_BYTES + 1);
+        } catch (IOException unreadable) {
+            throw new IOException(
+                    "the file " + name + " was not read; check its name and your rights: " + unreadable, unreadable);
+        }
+        if (bytes.length == 0 || bytes.length > MAX_BODY_BYTES) {
+            throw usage("a message must have 1 to " + MAX_BODY_BYTES + " bytes, and " + name + " does not");
+        }
+        return bytes;
+    }
+
     private int sendLines(Producer producer) {
         if (environment().inputIsTerminal()) {
             output().notice("type one message per line; Ctrl-D ends");
@@ -138,6 +164,9 @@ public final class ProduceCommand extends MessagingCommand {
         try {
             for (byte[] line = lines.next(); line != null && failed.get() == 0; line = lines.next()) {
                 count++;
+                if (count == 1 && line.length == 1 && (line[0] == '{' || line[0] == '[')) {
+                    output().notice("each line becomes a message; to send a JSON document whole, add --file -");
+                }
                 if (line.length == 0) {
                     empty++;
                 } else {
@@ -204,7 +233,7 @@ public final class ProduceCommand extends MessagingCommand {
         if (priority != null) {
             return message.withPriority(priority);
         }
-        return unordered || lite != null || (body != null && key == null)
+        return unordered || lite != null || ((body != null || file != null) && key == null)
                 ? message
                 : message.withOrderingKey(key == null ? runKey : key);
     }
