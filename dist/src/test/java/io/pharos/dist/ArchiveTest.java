@@ -181,7 +181,11 @@ class ArchiveTest {
         assertThat(installation.file("docs/operations/upgrade.md")).content().contains("bin/pharos " + option);
 
         String created = installation
-                .spawn(List.of(installation.file("bin/pharos").toString(), option))
+                .spawn(List.of(
+                        "env",
+                        "JAVA_TOOL_OPTIONS=-XX:+UseG1GC",
+                        installation.file("bin/pharos").toString(),
+                        option))
                 .succeed();
 
         installation.configure("nameserver.conf");
