@@ -23,6 +23,7 @@ class TranslationsTest {
     private static final Map<Path, Path> ORIGINALS = Map.of(
             HOME.resolve("README.zh-CN.md"), HOME.resolve("README.md"),
             HOME.resolve("docs/zh-CN/concepts.md"), HOME.resolve("docs/start/concepts.md"),
+            HOME.resolve("docs/zh-CN/applications.md"), HOME.resolve("docs/start/applications.md"),
             HOME.resolve("docs/zh-CN/tutorial.md"), HOME.resolve("docs/start/tutorial.md"),
             HOME.resolve("docs/zh-CN/migrate.md"), HOME.resolve("docs/start/migrate.md"),
             HOME.resolve("docs/zh-CN/troubleshooting.md"), HOME.resolve("docs/operations/troubleshooting.md"));

@@ -71,6 +71,11 @@ class FirstStepsTest {
         type(blocks("examples/README.md", "").findFirst().orElseThrow().strip(), "hello");
         typeGuides();
         typeHttpGuide();
+        transcript("docs/start/applications.md")
+                .forEach(text -> type(
+                        text.lines().findFirst().orElseThrow(),
+                        text.lines().skip(1).toArray(String[]::new)));
+        typeCompletion();
         typeMistakes();
         type("kill $server; wait $server || true");
         typeTutorial();
@@ -143,9 +148,7 @@ class FirstStepsTest {
 
     private void typeTutorial() throws IOException {
         int cluster = steps.size();
-        for (String text : blocks("docs/start/tutorial.md", "console")
-                .flatMap(block -> Stream.of(block.split("(?m)^\\$ ", -1)).skip(1))
-                .toList()) {
+        for (String text : transcript("docs/start/tutorial.md")) {
             String command = text.lines().findFirst().orElseThrow();
             if (command.contains("PID")) {
                 type("read -r _ node _ pid _ < <(grep -F '(master)' " + cluster + ".out)");
@@ -168,6 +171,23 @@ class FirstStepsTest {
                 type("repeat pharos topic delete election --yes");
             }
         }
+    }
+
+    /** Each command of a tutorial, followed by the lines that it prints. */
+    private List<String> transcript(String page) throws IOException {
+        return blocks(page, "console")
+                .flatMap(block -> Stream.of(block.split("(?m)^\\$ ", -1)).skip(1))
+                .toList();
+    }
+
+    /** Calls the function as bash does for the Tab key. An interactive shell ignores the statuses of its tests. */
+    private void typeCompletion() {
+        type("source <(pharos completion)");
+        type("tab() (set +e; COMP_LINE=$1 COMP_POINT=${#1} COMP_WORDS=($1); COMP_CWORD=$((${#COMP_WORDS[@]} - 1));"
+                + " $(complete -p pharos | grep -o '_complete\\w*'); echo \"${COMPREPLY[@]}\")");
+        type("tab 'pharos consume paym'", "payments");
+        type("tab 'pharos consume payments -n 127.0.0.1:9876 --group led'", "ledger");
+        type("tab 'pharos group desc'", "describe");
     }
 
     private Stream<String> blocks(String page, String languages) throws IOException {
