@@ -8,6 +8,7 @@ import io.pharos.bench.client.ClientBenchmark;
 import io.pharos.bench.client.FailuresBenchmark;
 import io.pharos.bench.console.ConsoleBenchmark;
 import io.pharos.bench.deferred.DeferredBenchmark;
+import io.pharos.bench.deferred.TimersBenchmark;
 import io.pharos.bench.developer.DeveloperBenchmark;
 import io.pharos.bench.http.HttpBenchmark;
 import io.pharos.bench.nameserver.NameServerBenchmark;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Command;
             ReplicationBenchmark.class,
             PopBenchmark.class,
             DeferredBenchmark.class,
+            TimersBenchmark.class,
             DeveloperBenchmark.class,
             TierBenchmark.class,
             NameServerBenchmark.class,

@@ -2,12 +2,10 @@ package io.pharos.bench.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pharos.bench.process.Machine;
-import io.pharos.bench.process.Processes;
 import io.pharos.bench.subject.ProduceTarget;
+import io.pharos.bench.subject.ValkeyServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,33 +24,20 @@ import redis.clients.jedis.params.XReadGroupParams;
 import redis.clients.jedis.resps.StreamEntryBinary;
 import redis.clients.jedis.resps.StreamGroupInfo;
 
-/** A Valkey stream with a consumer group. Its append-only file is flushed each second, and is never rewritten. */
+/** A Valkey stream with a consumer group. */
 final class ValkeyQueue implements WorkQueue, ProduceTarget {
     private static final byte[] STREAM = TOPIC.getBytes(UTF_8);
     private static final byte[] FIELD = {'b'};
-    private static final int TIMEOUT_MILLIS = (int) Machine.TIMEOUT.toMillis();
 
-    private final Path home = Files.createTempDirectory("bench-");
-    private final int port = Machine.freePort();
-    private final Process server;
+    private final ValkeyServer server;
 
     ValkeyQueue(Path program) throws IOException {
-        Path config = Files.write(
-                home.resolve("valkey.conf"),
-                List.of(
-                        "bind 127.0.0.1",
-                        "port " + port,
-                        "save \"\"",
-                        "appendonly yes",
-                        "appendfsync everysec",
-                        "auto-aof-rewrite-percentage 0"));
-        server = Processes.startUntil(
-                "Ready to accept", List.of(program.toString(), config.toString()), home.resolve("out.log"));
+        server = new ValkeyServer(program);
         createTopics(List.of(TOPIC));
     }
 
     private Jedis connect() {
-        return new Jedis("127.0.0.1", port, TIMEOUT_MILLIS);
+        return server.connect();
     }
 
     @Override
@@ -173,7 +158,6 @@ final class ValkeyQueue implements WorkQueue, ProduceTarget {
 
     @Override
     public void close() throws IOException {
-        Processes.kill(server);
-        Machine.deleteTree(home);
+        server.close();
     }
 }
