@@ -28,7 +28,7 @@ record TimerScenario(Script script) {
         String group = script.oneOf(script.groups);
         int kind = script.between(0, 99);
         if (kind < 30) {
-            script.run("drain " + group + " --handover --yes --deadline 3m");
+            script.run("drain " + group + " --handover --ignore-topic deadlines --yes --deadline 3m");
             script.pause(5, 40);
             script.run("undrain " + group + " --yes");
         } else if (kind < 40 && !script.groups.contains("c")) {
