@@ -12,6 +12,7 @@ import io.pharos.broker.frontend.internal.call.Failures;
 import io.pharos.broker.frontend.internal.message.MessageBuilder;
 import io.pharos.broker.frontend.internal.receive.ReadableBrokers;
 import io.pharos.broker.frontend.internal.receive.TopicReceives;
+import io.pharos.broker.frontend.internal.send.TopicTimers;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
@@ -42,6 +43,7 @@ final class HttpApi {
     private final boolean isOnLoopback;
     private final Problems problems;
     private final Producing producing;
+    private final TimerOperations timers;
     private final Consuming consuming;
     private final Backlogs backlogs;
     private final TopicReceives receives;
@@ -58,6 +60,7 @@ final class HttpApi {
         Brokers brokers = new Brokers(core, "HTTP", true);
         BrokerEndpoints endpoints = BrokerEndpoints.reportingRefusals(core, brokers);
         producing = new Producing(core, brokers, endpoints, problems);
+        timers = new TimerOperations(new TopicTimers(core, brokers));
         ReadableBrokers readable = new ReadableBrokers(core, brokers, endpoints);
         backlogs = new Backlogs(core, brokers, readable);
         receives = new TopicReceives(core, readable, heapBytes);
@@ -145,6 +148,8 @@ final class HttpApi {
                 case SEND -> producing.send(target.topic(), headers, body, caller);
                 case BATCH -> producing.batch(target.topic(), body, caller, memory);
                 case RECALL -> producing.recall(target.topic(), body, caller);
+                case CANCEL_TIMER -> timers.cancel(target.topic(), body, caller);
+                case LIST_TIMERS -> timers.list(target.topic(), body, caller);
                 case RECEIVE -> consuming.receive(target, body, caller, memory);
                 case ACK -> consuming.ack(target, body, caller, memory);
                 case EXTEND -> consuming.extend(target, body, caller, memory);

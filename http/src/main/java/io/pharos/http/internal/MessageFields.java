@@ -13,6 +13,7 @@ import io.pharos.broker.frontend.internal.message.ReservedProperties;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.lifetime.TimeToLive;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,6 +46,7 @@ final class MessageFields {
             "priority",
             "delay",
             "deliverAt",
+            "timerName",
             "ttl",
             "idempotencyKey",
             "lookupKeys");
@@ -56,6 +58,7 @@ final class MessageFields {
             "Pharos-Priority",
             "Pharos-Delay",
             "Pharos-Deliver-At",
+            "Pharos-Timer-Name",
             "Pharos-TTL",
             "Idempotency-Key",
             "Pharos-Lookup-Keys");
@@ -86,6 +89,7 @@ final class MessageFields {
     private @Nullable Integer priority;
     private @Nullable String delay;
     private @Nullable String deliverAt;
+    private @Nullable String timerName;
     private @Nullable String ttl;
     private @Nullable String idempotencyKey;
     private List<String> lookupKeys = List.of();
@@ -104,6 +108,7 @@ final class MessageFields {
                 case "delay" -> message.delay = json.string();
                 case "deliverAt" -> message.deliverAt = json.string();
                 case "ttl" -> message.ttl = json.string();
+                case "timerName" -> message.timerName = json.string();
                 case "idempotencyKey" -> message.idempotencyKey = json.string();
                 case "lookupKeys" -> message.lookupKeys = json.list(JsonBody::string);
                 default -> message.readBody(name, json);
@@ -136,6 +141,7 @@ final class MessageFields {
         message.delay = header(headers, "Pharos-Delay");
         message.deliverAt = header(headers, "Pharos-Deliver-At");
         message.ttl = header(headers, "Pharos-TTL");
+        message.timerName = header(headers, "Pharos-Timer-Name");
         message.idempotencyKey = header(headers, "Idempotency-Key");
         String lookupKeys = header(headers, "Pharos-Lookup-Keys");
         if (lookupKeys != null) {
@@ -276,15 +282,20 @@ final class MessageFields {
                         "the property " + Quoted.bounded(name) + " is empty, which cannot be stored; leave it out");
             }
         });
-        if (idempotencyKey == null) {
+        if (idempotencyKey == null && timerName == null) {
             return properties;
         }
-        if (idempotencyKey.isBlank() || Deduplication.isTooLong(idempotencyKey)) {
+        if (idempotencyKey != null && (idempotencyKey.isBlank() || Deduplication.isTooLong(idempotencyKey))) {
             throw ProblemCode.INVALID_MESSAGE.because(
                     "an idempotency key must have 1 to " + Deduplication.MAX_ID_BYTES + " bytes, and not be blank");
         }
         Map<String, String> all = new LinkedHashMap<>(properties);
-        all.put(Deduplication.IDEMPOTENCY_KEY, idempotencyKey);
+        if (idempotencyKey != null) {
+            all.put(Deduplication.IDEMPOTENCY_KEY, idempotencyKey);
+        }
+        if (timerName != null) {
+            all.put(TimerNames.PROPERTY, timerName);
+        }
         return all;
     }
 
@@ -323,7 +334,7 @@ final class MessageFields {
     }
 
     /** Rounded up, so that the message is never early. */
-    private static long parseTime(String text) {
+    static long parseTime(String text) {
         try {
             return OffsetDateTime.parse(text.replace(' ', 'T'), TIME)
                     .toInstant()

@@ -8,6 +8,8 @@ enum Operation {
     SEND("/v1/topics/{topic}/messages"),
     BATCH("/v1/topics/{topic}/batch"),
     RECALL("/v1/topics/{topic}/recall"),
+    CANCEL_TIMER("/v1/topics/{topic}/timers/cancel"),
+    LIST_TIMERS("/v1/topics/{topic}/timers/list"),
     RECEIVE("/v1/groups/{group}/topics/{topic}/receive"),
     ACK("/v1/groups/{group}/topics/{topic}/ack"),
     EXTEND("/v1/groups/{group}/topics/{topic}/extend"),

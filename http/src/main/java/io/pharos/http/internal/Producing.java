@@ -184,6 +184,9 @@ final class Producing {
             if (recallHandle != null) {
                 json.writeStringField("recallHandle", recallHandle);
             }
+            if (result.message().timerName() != null) {
+                json.writeBooleanField("replaced", result.replacedTimer());
+            }
         });
     }
 

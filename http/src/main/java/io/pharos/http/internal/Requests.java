@@ -80,6 +80,10 @@ final class Requests {
         return onlyField("handle", body, JsonBody::string);
     }
 
+    static String timerName(ByteBuffer body) {
+        return onlyField("name", body, JsonBody::string);
+    }
+
     static Ack ack(ByteBuffer body) {
         return JsonBody.read(BODY, body, json -> {
             Ack request = new Ack();

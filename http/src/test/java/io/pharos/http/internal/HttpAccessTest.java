@@ -187,6 +187,10 @@ class HttpAccessTest {
                     .refused(ACCESS_DENIED)
                     .storedNothing();
             reader.recall("reader", handle).refused(ACCESS_DENIED);
+            reader.post(Operation.CANCEL_TIMER, "", "reader", "{'name':'n'}")
+                    .join()
+                    .refused(ACCESS_DENIED);
+            reader.post(Operation.LIST_TIMERS, "", "writer", "").join().refused(ACCESS_DENIED);
             reader.backlog("workers", "writer").refused(ACCESS_DENIED);
             writer.batch("writer", "{'text':'x','key':'k'}", "{'text':'y','key':'k'}")
                     .ok();

@@ -464,6 +464,67 @@ class HttpApiTest {
     }
 
     @Test
+    void anyBrokerReplacesListsAndCancelsTimersByName() {
+        admin.topics().create("deadlines", 1);
+        await().until(() -> Stream.of("a-1", "b-1")
+                .allMatch(name -> cluster.broker(name)
+                        .server()
+                        .core()
+                        .cluster()
+                        .route("deadlines")
+                        .join()
+                        .filter(route -> route.brokers().size() == 2)
+                        .isPresent()));
+        for (int i = 0; i < 8; i++) {
+            assertThat(a.send("deadlines", "old", "Pharos-Delay", "1h", "Pharos-Timer-Name", "n" + i)
+                            .ok()
+                            .field("replaced"))
+                    .isEqualTo("false");
+            assertThat(b.batch("deadlines", "{'text':'new','delay':'2h','timerName':'n" + i + "'}")
+                            .ok()
+                            .json()
+                            .at("/results/0/replaced")
+                            .asBoolean())
+                    .isTrue();
+        }
+        a.batch("deadlines", "{'text':'valid'}", "{'text':'x','timerName':'n0'}")
+                .refused(ProblemCode.INVALID_MESSAGE, "needs a delay")
+                .storedNothing();
+        a.batch("deadlines", "{'text':'x','delay':'1h','timerName':''}").refused(ProblemCode.INVALID_MESSAGE, "blank");
+
+        JsonNode first = a.post(Operation.LIST_TIMERS, "", "deadlines", "{'limit':5}")
+                .join()
+                .ok()
+                .json();
+        JsonNode rest = b.post(
+                        Operation.LIST_TIMERS,
+                        "",
+                        "deadlines",
+                        "{'cursor':'" + first.get("nextCursor").asText() + "'}")
+                .join()
+                .ok()
+                .json();
+        assertThat(first.findValuesAsText("name")).hasSize(5);
+        assertThat(rest.findValuesAsText("name"))
+                .hasSize(3)
+                .doesNotContainAnyElementsOf(first.findValuesAsText("name"));
+        for (int i = 0; i < 9; i++) {
+            assertThat(slave.post(Operation.CANCEL_TIMER, "", "deadlines", "{'name':'n" + i + "'}")
+                            .join()
+                            .ok()
+                            .field("cancelled"))
+                    .isEqualTo(Boolean.toString(i < 8));
+        }
+        assertThat(a.post(Operation.LIST_TIMERS, "", "deadlines", "")
+                        .join()
+                        .ok()
+                        .json()
+                        .get("timers"))
+                .isEmpty();
+        a.post(Operation.CANCEL_TIMER, "", "unknown", "{'name':'n'}").join().refused(ProblemCode.TOPIC_NOT_FOUND);
+    }
+
+    @Test
     void timedMessagesArriveWhenDueUnlessRecalled() {
         topicOnB("timed");
         Instant due = Instant.ofEpochMilli(clock.wallMillis()).plusSeconds(3_000);

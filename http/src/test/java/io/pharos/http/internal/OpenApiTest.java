@@ -61,6 +61,11 @@ class OpenApiTest {
     @Test
     void parsersHaveTheRequiredFieldsAndTheRangesOfTheFile() throws IOException {
         check(Operation.BATCH, Requests::batch, "{'messages':[{'text':'x'}]}");
+        check(Operation.CANCEL_TIMER, Requests::timerName, "{'name':'n'}");
+        check(
+                Operation.LIST_TIMERS,
+                body -> TimerOperations.listing("T", body),
+                "{'name':'n','from':'2030-01-01T00:00:00Z','to':'2031-01-01T00:00:00Z','limit':1,'cursor':'1:1:a'}");
         check(Operation.RECALL, Requests::recall, "{'handle':'h'}");
         check(
                 Operation.RECEIVE,
