@@ -16,6 +16,9 @@ import io.pharos.app.generated.step.LaneSteps.CloseLane;
 import io.pharos.app.generated.step.LaneSteps.OpenLane;
 import io.pharos.app.generated.step.LaneSteps.ReadInLane;
 import io.pharos.app.generated.step.LaneSteps.ResetInLane;
+import io.pharos.app.generated.step.LifetimeSteps.Event;
+import io.pharos.app.generated.step.LifetimeSteps.ExpireMessages;
+import io.pharos.app.generated.step.LifetimeSteps.KeepMessages;
 import io.pharos.app.generated.step.LiteSteps.AcknowledgeLite;
 import io.pharos.app.generated.step.LiteSteps.CreateLite;
 import io.pharos.app.generated.step.LiteSteps.LiteConsumerIdles;
@@ -81,6 +84,7 @@ import io.pharos.protocol.internal.quota.ListQuotas;
 import io.pharos.protocol.internal.quota.SetQuota;
 import io.pharos.protocol.internal.storage.GetStorageStatus;
 import io.pharos.protocol.internal.storage.VerifyTier;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -241,6 +245,14 @@ final class FeatureKinds {
                         .of(Feature.RETENTION)
                         .showsIn(Trace.class, Step.Reading.class),
                 kind(
+                                ExpireMessages.class,
+                                2,
+                                dice -> new ExpireMessages(
+                                        dice.broker(), dice.flip(), dice.flip(), dice.chance(25), events(dice)))
+                        .of(Feature.RETENTION),
+                kind(KeepMessages.class, 1, dice -> new KeepMessages(dice.broker(), events(dice)))
+                        .of(Feature.RETENTION),
+                kind(
                                 MoveToTier.class,
                                 3,
                                 dice -> new MoveToTier(dice.broker()),
@@ -269,6 +281,28 @@ final class FeatureKinds {
                 .mapToObj(index -> dice.any(hasLane && dice.flip() ? ofLanes : List.of(Crossing.Operation.values())))
                 .toList();
         return new Crossing(kind, dice.any(CrossingCoverage.waysOf(kind)), waiting, operations, dice.broker());
+    }
+
+    /** At most one of them stops a server, because that takes long. */
+    private static List<Event> events(Dice dice) {
+        List<Event> usual = List.of(
+                Event.SEND,
+                Event.SEND_SHORT,
+                Event.SEND_SHORT,
+                Event.CONSUME,
+                Event.FAIL,
+                Event.WAIT,
+                Event.WAIT,
+                Event.JUMP);
+        List<Event> events = new ArrayList<>(List.of(Event.SEND, Event.SEND_SHORT));
+        for (int left = dice.between(4, 9); left > 0; left--) {
+            events.add(dice.any(usual));
+        }
+        if (dice.flip()) {
+            Event stop = dice.hasReplicas() && dice.flip() ? Event.FAILOVER : dice.flip() ? Event.RESTART : Event.CRASH;
+            events.add(dice.between(2, events.size()), stop);
+        }
+        return List.copyOf(events);
     }
 
     private static SetKeyLimit setKeyLimit(Dice dice) {

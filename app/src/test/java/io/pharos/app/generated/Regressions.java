@@ -84,6 +84,7 @@ final class Regressions {
         all.putAll(PositionPrograms.ALL);
         all.putAll(FoundPrograms.ALL);
         all.putAll(OwedPrograms.all());
+        all.putAll(LifetimePrograms.all());
         return all;
     }
 

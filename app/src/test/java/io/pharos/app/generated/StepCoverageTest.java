@@ -9,6 +9,7 @@ import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.app.generated.cluster.Cluster;
 import io.pharos.app.generated.cluster.Outage;
 import io.pharos.app.generated.cluster.Topology;
+import io.pharos.app.generated.step.LifetimeSteps;
 import io.pharos.app.generated.step.TopicSteps;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.BrokerRequests;
@@ -61,6 +62,7 @@ class StepCoverageTest {
                 .as("a new attribute needs a place in Topic.Settings, or an entry in Exemptions")
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
                                 withStep,
+                                LifetimeSteps.ATTRIBUTES,
                                 Exemptions.names(Exemptions.ATTRIBUTES_THAT_NEED_NO_STEP),
                                 Exemptions.names(Exemptions.ATTRIBUTES_WITHOUT_A_STEP_YET))
                         .flatMap(Collection::stream)

@@ -37,6 +37,10 @@ public record RawProducer(Wire wire) implements Producer {
         return send(send, Map.of("MIN_OFFSET", "0", "MAX_OFFSET", "1"), now);
     }
 
+    public void sendWithTimeToLive(Send send, int minutes, long now) {
+        send(send, Map.of("PHAROS_TTL_MS", Long.toString(Model.minutes(minutes))), now);
+    }
+
     /** Stores a retry with an exact delay, as Pharos's client and a drain do. */
     public void sendTimedRetry(String group, Delivery failed, long now) {
         QueueRef retries = new QueueRef(Names.RETRY + group, failed.queue().broker(), 0);

@@ -50,6 +50,8 @@ public enum Rule {
             "A lite topic is delivered in order to its subscriber, one delivery at a time.",
             "applications/lite-topics.md"),
     RETENTION("A message expires after its retention, and never early.", "cluster/storage.md"),
+    EXPIRY("A message is delivered until its time to live has passed, and never after it.", "applications/expiry.md"),
+    HOLD("A group's unread message is kept until its maximum age, and no longer.", "cluster/storage.md"),
     TIER("Tiered storage has every object that was uploaded.", "cluster/tiered-storage.md"),
     RIGHTS("The most specific entry of an enabled user decides, at once.", "security/users.md"),
     QUOTA("A quota is kept, and rejects no request within it.", "security/quotas.md"),

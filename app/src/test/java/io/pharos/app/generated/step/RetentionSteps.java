@@ -101,7 +101,7 @@ public final class RetentionSteps {
             followExpiry(world, minutes);
         }
 
-        private static void holdJumps(World world, String seconds) {
+        static void holdJumps(World world, String seconds) {
             World.succeed(
                     new ConfigAdmin(world.admin()).setOnBrokers(Scope.ALL, Map.of("clockJumpHoldSeconds", seconds)));
         }
