@@ -51,6 +51,9 @@ public final class Applications {
             Map.entry("checker", PharosApplications::startChecker),
             Map.entry("dead-letters", PharosApplications::auditDeadLetters),
             Map.entry("probe", RevokedUsers::start),
+            Map.entry("codes", ExpiryApplications::sendCodes),
+            Map.entry("code-workers", ExpiryApplications::deliverCodes),
+            Map.entry("code-letters", ExpiryApplications::auditLetters),
             Map.entry(SAMPLE, client -> PharosApplications.sendDistinctKeys(client, SAMPLE_KEYS)));
 
     private static final String BY_KEY = " --attribute key.max.inflight=1";

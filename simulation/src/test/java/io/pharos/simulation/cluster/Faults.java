@@ -185,6 +185,11 @@ public final class Faults {
         return copy;
     }
 
+    public void jumpClocks(String group, int seconds) {
+        site.find(group).forEach(node -> host(node).machine().stepClock(Duration.ofSeconds(seconds)));
+        history.clockJumps.add(new History.ClockJump(group, seconds, history.now()));
+    }
+
     /** No thread runs meanwhile, so the copy is that of an instant. */
     public void snapshot(String target) {
         for (ServerNode<?> node : site.find(target)) {

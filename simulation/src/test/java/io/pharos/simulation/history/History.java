@@ -23,6 +23,8 @@ public final class History {
     public final List<Command> commands = new ArrayList<>();
     public final List<Admission> admissions = new ArrayList<>();
     public final List<Rewind> rewinds = new ArrayList<>();
+    public final List<Code> codes = new ArrayList<>();
+    public final List<ClockJump> clockJumps = new ArrayList<>();
 
     /** When each producer with a transaction checker ran. */
     public final List<Period> checkers = new ArrayList<>();
@@ -34,6 +36,9 @@ public final class History {
 
     /** A broker has accepted a send that a user began after its revocation. */
     public record Admission(Command revocation, String server, String group, double time) {}
+
+    /** The wall clocks of a broker group have moved by some seconds. */
+    public record ClockJump(String group, int seconds, double time) {}
 
     /** A broker has gone back to a snapshot. */
     public record Rewind(String server, String group, double snapshotTime, double time) {}

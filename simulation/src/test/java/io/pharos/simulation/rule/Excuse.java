@@ -11,6 +11,8 @@ public enum Excuse {
     /** Its master lost power before a flush was due. */
     NOT_FLUSHED(Row.ASYNC_FLUSH),
 
+    /** The clock of its broker group has jumped, which delays expiry. */
+    CLOCK_JUMPED(Row.EXPIRED),
     /** Its producer had reason to send it again. */
     SENT_AGAIN(Row.RESEND),
     /** The consumer that had it was killed or frozen before its commit. */

@@ -14,7 +14,16 @@ import java.util.stream.Stream;
 public record Finding(Kind kind, String subject, String detail) {
     /** What has gone wrong, with the rows of the guarantees that forbid it. */
     public enum Kind {
-        LOST(Row.ONE_BROKER, Row.THREE_REPLICAS, Row.ASYNC_MASTER, Row.SYNC_FLUSH, Row.ASYNC_FLUSH, Row.TRANSACTION),
+        LOST(
+                Row.ONE_BROKER,
+                Row.THREE_REPLICAS,
+                Row.ASYNC_MASTER,
+                Row.SYNC_FLUSH,
+                Row.ASYNC_FLUSH,
+                Row.TRANSACTION,
+                Row.HELD),
+        EXPIRED_EARLY(Row.EXPIRED),
+        EXPIRED_DELIVERED(Row.EXPIRED),
         NOT_REPLICATED(Row.THREE_REPLICAS, Row.SYNC_MASTER),
         UNCOMMITTED_DELIVERED(Row.TRANSACTION),
         STORED_TWICE(Row.RESEND, Row.TRANSACTION),

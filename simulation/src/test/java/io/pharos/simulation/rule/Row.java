@@ -22,6 +22,8 @@ public enum Row {
     NAMED_TIMER("NamedTimerTest", "GeneratedUserTest"),
 
     RETENTION("GeneratedUserTest"),
+    HELD("KeepUntilConsumedTest", "GeneratedUserTest"),
+    EXPIRED("MessageExpiryTest", "GeneratedUserTest"),
     OPERATOR_SKIP("GeneratedUserTest"),
     CORRUPT_RECORD("CorruptRecordsTest", "DiskFaultsTest"),
     MIXED_FILTERS("GeneratedUserTest"),

@@ -4,6 +4,7 @@ import io.pharos.simulation.client.Applications;
 import io.pharos.simulation.cluster.Faults;
 import io.pharos.simulation.cluster.Operator;
 import io.pharos.simulation.cluster.Time;
+import io.pharos.simulation.history.Code;
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Send;
@@ -70,6 +71,7 @@ final class Recovery {
         if (isFinished && history.sends.stream().anyMatch(send -> send.key != null)) {
             checkShares();
         }
+        auditCodes();
         followRemedies();
         audit();
         auditDeadlines();
@@ -121,9 +123,10 @@ final class Recovery {
                         && problemsOf(doctor).findAny().isEmpty());
     }
 
-    /** A group whose listeners fail makes dead letters until it has caught up, and {@code RepeatRule} judges each of them. */
+    /** A group whose listeners fail makes dead letters until it has caught up, and {@code RepeatRule} judges each of them. So does expiry. */
     private Stream<String> problemsOf(Command doctor) {
-        boolean hasFailingListeners = history.readings.stream().anyMatch(reading -> reading.fails);
+        boolean hasFailingListeners =
+                !history.codes.isEmpty() || history.readings.stream().anyMatch(reading -> reading.fails);
         return FINDING.matcher(doctor.output)
                 .results()
                 .map(finding -> finding.group(1))
@@ -140,6 +143,15 @@ final class Recovery {
     private void follow(String remedy) {
         if (operator.run(remedy).output.indexOf("--yes") >= 0) {
             operator.run(remedy + " --yes");
+        }
+    }
+
+    /** The workers have stopped with the producers. A message that was stored while its clock was ahead lives that much longer. */
+    private void auditCodes() {
+        if (!history.codes.isEmpty()) {
+            applications.start("code-workers");
+            applications.start("code-letters");
+            Time.await(2 * DELIVERY_SECONDS, () -> history.codes.stream().noneMatch(Code::isOutstanding));
         }
     }
 

@@ -16,6 +16,7 @@ import io.pharos.simulation.rule.Conditions;
 import io.pharos.simulation.rule.DelayRule;
 import io.pharos.simulation.rule.DoctorRule;
 import io.pharos.simulation.rule.Excuses;
+import io.pharos.simulation.rule.ExpiryRule;
 import io.pharos.simulation.rule.Finding;
 import io.pharos.simulation.rule.LossRule;
 import io.pharos.simulation.rule.OrderRule;
@@ -111,6 +112,7 @@ public final class Run {
                         new LossRule(history, conditions).check(excuses),
                         new TimerRule(history, conditions, excuses).check(),
                         new ReplicaRule(history, conditions).check(),
+                        new ExpiryRule(history, conditions, excuses).check(),
                         new RepeatRule(history, conditions, excuses).check(),
                         new OrderRule(history, conditions, changes, excuses).check(),
                         new AccessRule(history, conditions, excuses).check(),
@@ -155,6 +157,7 @@ public final class Run {
             case AT -> operator.arm(step.number(0), step.word(1), () -> take(Step.parse(step.rest(2))));
             case INTERRUPT -> operator.interrupt();
             case RETRY -> operator.retry();
+            case JUMP -> faults.jumpClocks(step.word(0), step.number(1));
             case SNAPSHOT -> faults.snapshot(step.word(0));
             case STAGING -> faults.stage(step, operator);
             case POWERCUT -> faults.cutPower(step.number(0));

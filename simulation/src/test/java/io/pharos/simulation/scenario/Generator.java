@@ -38,14 +38,21 @@ public final class Generator {
     public static Scenario generate(long seed) {
         Script script = new Script(seed);
         String drawn = script.oneOf(List.of("order", "catalog", "delivery", "delivery"));
-        String subject = System.getProperty("subject", Math.floorMod(seed, 8) == 7 ? "timers" : drawn);
+        String subject = System.getProperty(
+                "subject",
+                switch (Math.floorMod(seed, 8)) {
+                    case 6 -> "lifetime";
+                    case 7 -> "timers";
+                    default -> drawn;
+                });
         switch (subject) {
             case "order", "catalog" -> new Generator(script, subject.equals("order")).write();
             case "delivery" -> new DeliveryScenario(script).write();
+            case "lifetime" -> new LifetimeScenario(script).write();
             case "timers" -> new TimerScenario(script).write();
             default ->
                 throw new IllegalArgumentException(
-                        "the subject must be order, catalog, delivery or timers: " + subject);
+                        "the subject must be order, catalog, delivery, lifetime or timers: " + subject);
         }
         return script.scenario();
     }

@@ -16,6 +16,12 @@ public final class Names {
     /** Has the timers with names. Only a scenario that uses it creates it. */
     public static final String DEADLINES = "deadlines";
 
+    /** Has a time to live. Only a scenario that uses it creates it. */
+    public static final String CODES = "codes";
+
+    public static final int CODE_TTL_SECONDS = 40;
+    public static final String CODE_GROUP = "sms";
+
     /** Revoked users try to send to it. */
     public static final String PROBE = "probe";
 

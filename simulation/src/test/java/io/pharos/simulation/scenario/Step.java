@@ -80,6 +80,8 @@ public record Step(Verb verb, List<String> arguments) {
         RESET,
         /** {@code wipe TARGET SECONDS}: as {@code kill}, but the servers return with empty directories. */
         WIPE,
+        /** {@code jump GROUP SECONDS}: moves the wall clocks of its brokers, back if negative. */
+        JUMP,
         /** {@code snapshot TARGET}: copies the directories. */
         SNAPSHOT,
         /** {@code restore TARGET SECONDS}: as {@code kill}, but the servers return with their last snapshots. */
