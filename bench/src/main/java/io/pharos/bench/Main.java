@@ -5,6 +5,7 @@ import io.pharos.bench.baseline.BaselineBenchmark;
 import io.pharos.bench.broker.BrokerBenchmark;
 import io.pharos.bench.cli.CliBenchmark;
 import io.pharos.bench.client.ClientBenchmark;
+import io.pharos.bench.client.ExpiryBenchmark;
 import io.pharos.bench.client.FailuresBenchmark;
 import io.pharos.bench.console.ConsoleBenchmark;
 import io.pharos.bench.deferred.DeferredBenchmark;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
             HttpBenchmark.class,
             ClientBenchmark.class,
             FailuresBenchmark.class,
+            ExpiryBenchmark.class,
             SpringBenchmark.class,
             BrokerBenchmark.class,
             BaselineBenchmark.class,
