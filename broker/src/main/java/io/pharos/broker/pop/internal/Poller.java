@@ -427,17 +427,7 @@ final class Poller implements LongPoll {
             return passOn(poll, needed);
         }
         if (!mayLeaseNew) {
-            context.leases()
-                    .require(
-                            1,
-                            PopCodes.POLLING_FULL,
-                            "no further messages are delivered until others are acknowledged");
-            throw new RequestFailed(
-                    PopCodes.POLLING_FULL,
-                    "group[" + key.group() + "] has " + context.state().leaseCount(key)
-                            + " unacknowledged messages in topic[" + key.topic() + "], which is its limit, and "
-                            + context.state().leasesByGroup().usedBy(key.group()) + " in all topics;"
-                            + " acknowledge them, or raise the broker's PHAROS_HEAP");
+            throw context.leasesExhausted(key);
         }
         if (needed != null) {
             wake();

@@ -4,7 +4,9 @@ import io.pharos.broker.memory.internal.MemoryAccount;
 import io.pharos.broker.memory.internal.TableLimit;
 import io.pharos.broker.queue.internal.LongPolls;
 import io.pharos.broker.queue.internal.QueueSource;
+import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.frame.RequestFailed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -59,5 +61,16 @@ record PopContext(
         long own = leaseLimit.usedBy(key.group());
         return (state.leaseCount() < free || state.leaseCount(key) < free || leaseLimit.hasReserveFor(own, count))
                 && leases.hasRoomFor(count, own);
+    }
+
+    /** The refusal of a pop without room for a lease. Throws that of the memory budget if the broker is full. */
+    RequestFailed leasesExhausted(GroupTopic key) {
+        leases.require(1, PopCodes.POLLING_FULL, "no further messages are delivered until others are acknowledged");
+        return new RequestFailed(
+                PopCodes.POLLING_FULL,
+                "group[" + key.group() + "] has " + state.leaseCount(key)
+                        + " unacknowledged messages in topic[" + key.topic() + "], which is its limit, and "
+                        + state.leasesByGroup().usedBy(key.group()) + " in all topics;"
+                        + " acknowledge them, or raise the broker's PHAROS_HEAP");
     }
 }
