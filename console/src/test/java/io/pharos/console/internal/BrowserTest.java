@@ -177,6 +177,43 @@ class BrowserTest {
     }
 
     @Test
+    void sendsWithAnOrderingKeyPropertiesAndATimer() {
+        cluster.createTopic("orders", 1);
+        open("/topics/orders");
+        button("Send message").click();
+        field("Body").fill("close");
+        field("Ordering key").fill("order-7");
+        field("Properties").fill("city=Leeds, West Yorkshire\nurl=a?b=c");
+        field("Timer name").fill("close-7");
+        field("Delay").fill("soon");
+        button("Send").click();
+        assertThat(field("Delay")).hasAttribute("aria-invalid", "true");
+        field("Delay").fill("1h");
+        button("Send").click();
+
+        link("View message").click();
+
+        for (String text : List.of("waiting", "order-7", "Leeds, West Yorkshire", "a?b=c", "close-7")) {
+            assertThat(page.locator("main"))
+                    .containsText(Pattern.compile(text.replace("?", "\\?"), Pattern.CASE_INSENSITIVE));
+        }
+    }
+
+    @Test
+    void buttonsOfARowStayOnTheScreenOfAPhone() {
+        cluster.createTopic("orders-of-a-shop-with-a-long-name", 1);
+        MessageId first = ConsoleFixture.send(broker, "orders-of-a-shop-with-a-long-name", "poison");
+        ConsoleFixture.commit(broker, "billing", "orders-of-a-shop-with-a-long-name", 0);
+        ConsoleFixture.makeDeadLetter(broker, "billing", first);
+        page.setViewportSize(390, 2_000);
+
+        open("/groups/billing");
+        assertThat(button("Skip")).isInViewport(new LocatorAssertions.IsInViewportOptions().setRatio(1));
+        link("Dead letters").click();
+        assertThat(button("Resend")).isInViewport(new LocatorAssertions.IsInViewportOptions().setRatio(1));
+    }
+
+    @Test
     void showsTheWarningOfAChangeUntilItIsClosed() {
         open("/topics");
         button("Create topic").click();
@@ -221,7 +258,7 @@ class BrowserTest {
         open("/groups");
         button("Create group").click();
         field("Name").fill("billing");
-        field("Set attributes").fill("key.max.inflight=1");
+        field("Order per key").check();
         button("Create").click();
         assertThat(page.locator(".badge").getByText("key.max.inflight=1")).isVisible();
         PopMessage pop = new PopMessage("billing", "orders", -1, 32, 600_000, 0, 0, true, null, null, false, null);
@@ -236,7 +273,7 @@ class BrowserTest {
                 .containsExactly(2L);
 
         button("Edit").click();
-        field("Remove attributes").fill("key.max.inflight");
+        field("Order per key").uncheck();
         button("Save").click();
         assertThat(page.locator(".badge").getByText("key.max.inflight=1")).isHidden();
     }
@@ -518,7 +555,10 @@ class BrowserTest {
         ConsoleFixture.send(broker, "orders", "an order");
         open("/topics/orders");
         button("Edit").click();
-        field("Set attributes").fill("reserve.time=6");
+        field("Retention").fill("6 hours");
+        button("Save").click();
+        assertThat(page.locator(".field-error")).containsText("such as 12h");
+        field("Retention").fill("6h");
         button("Save").click();
         assertThat(page.locator("dialog")).containsText("the retention changes from 3d to 6h");
         field("Expire older messages for good").check();

@@ -19,7 +19,9 @@ import io.pharos.protocol.internal.timer.ListPendingTimers;
 import io.pharos.protocol.internal.timer.TimerListing;
 import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.RecallHandle;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,14 @@ public final class TimerAdmin {
 
     public TimerAdmin(AdminClient client) {
         this.client = client;
+    }
+
+    /** Whether every broker that responds has timers. Apache RocketMQ 4 would deliver a timed message at once. */
+    public boolean allHaveTimers() {
+        Collection<Duration> limits = Survey.of(client, Scope.ALL, BrokerClient::maxTimerDelay)
+                .value()
+                .values();
+        return !limits.isEmpty() && limits.stream().noneMatch(Duration::isZero);
     }
 
     /** Cancels the timed message that a recall handle names. */

@@ -13,7 +13,6 @@ import io.pharos.protocol.internal.order.Gathering;
 import io.pharos.protocol.internal.pause.GroupPause;
 import io.pharos.protocol.internal.pop.UnorderedRead;
 import io.pharos.protocol.internal.storage.ReserveTime;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -47,7 +46,7 @@ public final class AttributeText {
                         .filter(value::equalsIgnoreCase)
                         .findFirst()
                         .orElse(value);
-            case ReserveTime.ATTRIBUTE -> orElse(retentionHours(value), value);
+            case ReserveTime.ATTRIBUTE -> orElse(ReserveTime.parseText(value), value);
             case LiteTopics.EXPIRATION_ATTRIBUTE -> orElse(minutes(value), value);
             case TopicHold.GROUPS_ATTRIBUTE -> value.replaceAll(" *[,;] *", TopicHold.SEPARATOR);
             case PopMode.BROADCAST,
@@ -76,18 +75,5 @@ public final class AttributeText {
         return text.matches("[1-9][0-9]{0,3}[mhd]")
                 ? OptionalLong.of(Times.duration(text).toMinutes())
                 : OptionalLong.empty();
-    }
-
-    /** Reads {@code 12h}, {@code 30d}, {@code forever} or {@code default}, which is -1. */
-    public static OptionalLong retentionHours(String text) {
-        if (text.matches("[1-9][0-9]{0,5}[hd]")) {
-            long count = Long.parseLong(text.substring(0, text.length() - 1));
-            return OptionalLong.of(text.endsWith("d") ? Duration.ofDays(count).toHours() : count);
-        }
-        return switch (text) {
-            case "forever" -> OptionalLong.of(ReserveTime.FOREVER_HOURS);
-            case "default" -> OptionalLong.of(-1);
-            default -> OptionalLong.empty();
-        };
     }
 }

@@ -3,6 +3,7 @@ package io.pharos.app.internal.messaging;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
+import io.pharos.admin.internal.message.TimerAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.internal.cli.Times;
@@ -11,7 +12,6 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.message.DelayLevels;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -35,7 +35,7 @@ final class DelayOption {
         } catch (TypeConversionException malformed) {
             throw AdminException.invalid("--delay: " + malformed.getMessage());
         }
-        if (allHaveTimers(admin)) {
+        if (new TimerAdmin(admin).allHaveTimers()) {
             return message -> message.withDelay(delay);
         }
         Set<Integer> levels = Survey.of(admin, Scope.ALL, BrokerClient::delayLevels).value().values().stream()
@@ -73,17 +73,11 @@ final class DelayOption {
         } catch (TypeConversionException malformed) {
             throw AdminException.invalid("--deliver-at: " + malformed.getMessage());
         }
-        if (!allHaveTimers(admin)) {
+        if (!new TimerAdmin(admin).allHaveTimers()) {
             throw AdminException.rejected(
                     "--deliver-at needs timers on all brokers, and some have none or cannot be reached; use --delay");
         }
         return message -> message.withDeliveryTime(time);
-    }
-
-    private static boolean allHaveTimers(AdminClient admin) {
-        Collection<Duration> limits =
-                Survey.of(admin, Scope.ALL, BrokerClient::maxTimerDelay).value().values();
-        return !limits.isEmpty() && limits.stream().noneMatch(Duration::isZero);
     }
 
     private static int levelOf(Duration delay, DelayLevels table) {

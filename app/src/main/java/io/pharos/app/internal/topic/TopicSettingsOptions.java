@@ -100,9 +100,8 @@ final class TopicSettingsOptions {
         attributes = new TreeMap<>(AttributeText.normalize(attributes));
         addLifetime();
         if (retention != null) {
-            long hours = AttributeText.retentionHours(retention)
-                    .orElseThrow(() -> AdminException.invalid(
-                            "--retention must be whole hours or days, such as 12h or 30d, or forever, or default"));
+            long hours = ReserveTime.parseText(retention)
+                    .orElseThrow(() -> AdminException.invalid("--retention must be " + ReserveTime.EXPECTED_TEXT));
             attributes.put(ReserveTime.ATTRIBUTE, Long.toString(hours));
         }
         if (batched != null) {

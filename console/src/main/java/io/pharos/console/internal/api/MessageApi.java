@@ -11,14 +11,13 @@ import io.pharos.admin.internal.message.MessageScan;
 import io.pharos.admin.internal.message.MessageTracer;
 import io.pharos.admin.internal.message.StoredMessage;
 import io.pharos.admin.internal.message.TestSender;
+import io.pharos.admin.internal.message.TimerAdmin;
 import io.pharos.admin.internal.message.TopicTail;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
-import io.pharos.client.error.InvalidArgumentException;
-import io.pharos.client.message.Message;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.console.internal.http.ApiException;
 import io.pharos.console.internal.http.Input;
@@ -147,28 +146,20 @@ final class MessageApi {
     }
 
     private List<Outcome> send(Input input) {
-        String topic =
-                input.allow("body", "tag", "keys", "priority", "liteTopic").path("topic");
+        String topic = input.allow(
+                        "body",
+                        "tag",
+                        "keys",
+                        "orderingKey",
+                        "properties",
+                        "delay",
+                        "timerName",
+                        "priority",
+                        "liteTopic")
+                .path("topic");
         new TopicAdmin(reader).requireExists(topic);
-        String tag = input.text("tag");
-        String[] keys = input.list("keys").toArray(String[]::new);
-        Message plain = build("body", () -> Message.of(topic, input.required("body")));
-        Message tagged = tag == null ? plain : build("tag", () -> plain.withTag(tag));
-        Message keyed = keys.length == 0 ? tagged : build("keys", () -> tagged.withKeys(keys));
-        Integer priority = input.integer("priority", 0, Integer.MAX_VALUE);
-        Message ranked = priority == null ? keyed : keyed.withPriority(priority);
-        String lite = input.text("liteTopic");
-        Message message = lite == null ? ranked : build("liteTopic", () -> ranked.withLiteTopic(lite));
-        SendReceipt receipt = TestSender.send(config, message);
+        SendReceipt receipt = TestSender.send(config, MessageForm.read(input, topic, new TimerAdmin(reader)));
         return List.of(new Outcome(receipt.queue().brokerName(), true, receipt.messageId()));
-    }
-
-    private static Message build(String field, Supplier<Message> step) {
-        try {
-            return step.get();
-        } catch (InvalidArgumentException invalid) {
-            throw ApiException.invalid(field, String.valueOf(invalid.getMessage()));
-        }
     }
 
     static Map<String, Object> report(

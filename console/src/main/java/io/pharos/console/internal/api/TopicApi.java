@@ -18,6 +18,7 @@ import io.pharos.console.internal.http.ApiException;
 import io.pharos.console.internal.http.Input;
 import io.pharos.console.internal.http.Routes;
 import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.internal.storage.ReserveTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,7 +86,7 @@ final class TopicApi {
     }
 
     private List<Outcome> create(Input input) {
-        input.allow("name", "queues", "permission", "ordered", "attributes", "cluster", "brokers");
+        input.allow("name", "queues", "permission", "ordered", "retention", "attributes", "cluster", "brokers");
         String name = input.required("name");
         Input.check("name", () -> ResourceNames.checkTopic(name));
         TopicChange settings = settings(input, "queues", "queues");
@@ -100,6 +101,7 @@ final class TopicApi {
                 "writeQueues",
                 "permission",
                 "ordered",
+                "retention",
                 "attributes",
                 "cluster",
                 "brokers",
@@ -130,12 +132,23 @@ final class TopicApi {
 
     private static TopicChange settings(Input input, String readField, String writeField) {
         String permission = input.text("permission");
+        Map<String, String> attributes = attributes(input);
+        String retention = input.text("retention");
+        if (retention != null) {
+            long hours = ReserveTime.parseText(retention.strip())
+                    .orElseThrow(() ->
+                            ApiException.invalid("retention", "the retention must be " + ReserveTime.EXPECTED_TEXT));
+            if (attributes.put(ReserveTime.ATTRIBUTE, Long.toString(hours)) != null) {
+                throw ApiException.invalid(
+                        "retention", "give either the retention or the attribute " + ReserveTime.ATTRIBUTE);
+            }
+        }
         return new TopicChange(
                 input.integer(readField, 1, MAX_QUEUES),
                 input.integer(writeField, 1, MAX_QUEUES),
                 permission == null ? null : Input.at("permission", () -> Permissions.parse(permission)),
                 input.has("ordered") ? Boolean.valueOf(input.flag("ordered")) : null,
-                attributes(input));
+                attributes);
     }
 
     /** The field {@code attributes}, as a list of {@code KEY=VALUE}. */

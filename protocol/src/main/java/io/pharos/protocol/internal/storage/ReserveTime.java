@@ -1,6 +1,7 @@
 package io.pharos.protocol.internal.storage;
 
 import io.pharos.protocol.route.TopicConfig;
+import java.time.Duration;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ public final class ReserveTime {
     public static final long FOREVER_HOURS = 876_000;
 
     private static final long HOUR_MILLIS = 3_600_000;
+
+    /** Describes what {@link #parseText} reads. */
+    public static final String EXPECTED_TEXT = "whole hours or days, such as 12h or 30d, or forever, or default";
 
     private ReserveTime() {}
 
@@ -54,5 +58,18 @@ public final class ReserveTime {
             return "forever";
         }
         return hours % 24 == 0 ? hours / 24 + "d" : hours + "h";
+    }
+
+    /** Reads {@code 12h}, {@code 30d}, {@code forever} or {@code default}, which is -1. */
+    public static OptionalLong parseText(String text) {
+        if (text.matches("[1-9][0-9]{0,5}[hd]")) {
+            long count = Long.parseLong(text.substring(0, text.length() - 1));
+            return OptionalLong.of(text.endsWith("d") ? Duration.ofDays(count).toHours() : count);
+        }
+        return switch (text) {
+            case "forever" -> OptionalLong.of(FOREVER_HOURS);
+            case "default" -> OptionalLong.of(-1);
+            default -> OptionalLong.empty();
+        };
     }
 }

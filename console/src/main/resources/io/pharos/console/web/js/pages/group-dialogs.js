@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { change } from "../api.js";
 import { t } from "../i18n.js";
 import { navigate, path } from "../router.js";
@@ -25,18 +26,42 @@ const orderedField = (initial) =>
         hint: t("gRPC consumers receive each queue in order, as a FIFO topic needs."),
     });
 
+const KEY_LIMIT = "key.max.inflight";
+
+/** @param {boolean} initial */
+const orderPerKeyField = (initial) =>
+    field({
+        name: "orderPerKey",
+        label: t("Order per key"),
+        type: "checkbox",
+        initial,
+        hint: t("Consumers that pop process one message of each key at a time."),
+    });
+
+/**
+ * The API has an attribute for the checkbox. One that the user has typed comes later, and so wins.
+ * @param {FormValues} values
+ * @param {boolean} wasChecked
+ */
+function withKeyOrder({ orderPerKey, ...values }, wasChecked) {
+    if (Boolean(orderPerKey) === wasChecked) return values;
+    return orderPerKey
+        ? { ...values, attributes: `${KEY_LIMIT}=1 ${values.attributes}` }
+        : { ...values, removeAttributes: `${KEY_LIMIT} ${values.removeAttributes}` };
+}
+
 const attributesField = () =>
     field({
         name: "attributes",
         label: t("Set attributes"),
-        hint: t("Optional. For example: {0}", "key.max.inflight=1"),
+        hint: t("Optional. For example: {0}", "pop.broadcast=true"),
     });
 
 /** @param {Closable} props */
 export function CreateGroup({ onClose }) {
     /** @param {FormValues} values */
     const onSubmit = async (values) => {
-        await change("POST", "/groups", values);
+        await change("POST", "/groups", withKeyOrder(values, false));
         navigate(path`/groups/${values.name}`);
     };
     return formDialog(
@@ -46,15 +71,20 @@ export function CreateGroup({ onClose }) {
         retriesField(t("Optional. The default is 16.")),
         backoffField(t("Optional. For example: {0}", "1s..10m")),
         attributesField(),
+        orderPerKeyField(false),
         orderedField(false),
     );
 }
 
 /** @param {Closable & {group: Api.Group}} props */
 export function EditGroup({ group, onClose }) {
+    const [hadKeyOrder] = useState(group.attributes[KEY_LIMIT] === "1");
     /** @param {FormValues} values */
     const onSubmit = async (values) => {
-        await change("PATCH", path`/groups/${group.name}`, { ...values, ordered: values.ordered ?? "false" });
+        await change("PATCH", path`/groups/${group.name}`, {
+            ...withKeyOrder(values, hadKeyOrder),
+            ordered: values.ordered ?? "false",
+        });
         toast(t("Updated group {0}", group.name));
     };
     return formDialog(
@@ -69,6 +99,7 @@ export function EditGroup({ group, onClose }) {
                 label: t("Remove attributes"),
                 hint: t("Optional. For example: {0}", Object.keys(group.attributes).join(",")),
             }),
+        orderPerKeyField(hadKeyOrder),
         orderedField(group.ordered),
     );
 }

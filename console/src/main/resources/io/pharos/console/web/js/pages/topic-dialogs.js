@@ -20,6 +20,9 @@ const permissionField = (initial) =>
 /** @param {boolean} initial */
 const orderedField = (initial) => field({ name: "ordered", label: t("Ordered topic"), type: "checkbox", initial });
 
+/** @param {string} hint */
+const retentionField = (hint) => field({ name: "retention", label: t("Retention"), hint });
+
 const attributesField = () =>
     field({
         name: "attributes",
@@ -54,6 +57,7 @@ export function CreateTopic({ onClose }) {
             permissionField("rw"),
         ),
         field({ name: "brokers", label: t("Brokers"), hint: t("Separated by commas. Leave empty for all brokers.") }),
+        retentionField(t("Optional. For example: {0}", "12h, 30d, forever")),
         attributesField(),
         orderedField(false),
     );
@@ -97,7 +101,7 @@ export function EditTopic({ name, placements, complete, onClose }) {
     const onInput = (values) => {
         setReadQueues(values.brokers === broker ? values.readQueues : "");
         setBroker(values.brokers);
-        setSetsRetention(values.attributes.includes("reserve.time"));
+        setSetsRetention(values.retention !== "" || values.attributes.includes("reserve.time"));
     };
     const brokers = {
         "": t("All brokers"),
@@ -114,6 +118,7 @@ export function EditTopic({ name, placements, complete, onClose }) {
             choice("permission", t("Permission"), permissionNames()),
             choice("ordered", t("Ordered topic"), { false: t("No"), true: t("Yes") }),
         ),
+        retentionField(t("Such as 12h, 30d, forever or default. Leave empty to keep it.")),
         attributesField(),
         readQueues !== "" &&
             selected.some((placement) => Number(readQueues) < placement.readQueues) &&
@@ -140,14 +145,24 @@ export function SendMessage({ topic, onClose }) {
             label: t("Body"),
             type: "textarea",
             hint: t("Consumers of this topic will receive it."),
-            attributes: { rows: 7 },
+            attributes: { rows: 5 },
         }),
         el(
             "div.columns",
             field({ name: "tag", label: t("Tag"), hint: t("Optional.") }),
             field({ name: "keys", label: t("Keys"), hint: t("Optional. Separated by commas.") }),
+            field({ name: "orderingKey", label: t("Ordering key"), hint: t("Optional. For example: {0}", "order-42") }),
+            field({ name: "priority", label: t("Priority"), hint: t("Optional. Only for priority topics.") }),
+            field({ name: "delay", label: t("Delay"), hint: t("Optional. For example: {0}", "90s, 1h30m") }),
+            field({ name: "timerName", label: t("Timer name"), hint: t("Optional. It needs a delay.") }),
         ),
-        field({ name: "priority", label: t("Priority"), hint: t("Optional. Only for priority topics.") }),
+        field({
+            name: "properties",
+            label: t("Properties"),
+            type: "textarea",
+            hint: t("Optional. One NAME=VALUE on each line."),
+            attributes: { rows: 2 },
+        }),
         field({ name: "liteTopic", label: t("Lite topic"), hint: t("Optional. Only for topics of the type LITE.") }),
     );
 }
