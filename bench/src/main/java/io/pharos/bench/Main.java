@@ -15,6 +15,7 @@ import io.pharos.bench.http.HttpBenchmark;
 import io.pharos.bench.nameserver.NameServerBenchmark;
 import io.pharos.bench.pop.MoveBenchmark;
 import io.pharos.bench.pop.PopBenchmark;
+import io.pharos.bench.push.PushBenchmark;
 import io.pharos.bench.queue.GrpcBenchmark;
 import io.pharos.bench.queue.KeysBenchmark;
 import io.pharos.bench.queue.QueueBenchmark;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Command;
             MoveBenchmark.class,
             GrpcBenchmark.class,
             HttpBenchmark.class,
+            PushBenchmark.class,
             ClientBenchmark.class,
             FailuresBenchmark.class,
             ExpiryBenchmark.class,

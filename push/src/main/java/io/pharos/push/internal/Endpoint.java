@@ -65,10 +65,14 @@ final class Endpoint implements AutoCloseable {
     /** Blocks until the response has ended, or {@link #abortOverdue} has ended the request. */
     Outcome post(byte[] body, Consumer<BiConsumer<String, String>> headers) {
         Exchange exchange = new Exchange(body);
-        headers.accept(exchange.request::addHeader);
         open.add(exchange);
         try {
+            headers.accept(exchange.request::addHeader);
             return exchange.run();
+        } catch (RuntimeException unexpected) {
+            // A probe without an outcome would pause its target for good.
+            exchange.request.cancel();
+            return new Outcome(Outcome.Kind.REJECTED, withoutTokens(unexpected.toString()), null);
         } finally {
             open.remove(exchange);
         }

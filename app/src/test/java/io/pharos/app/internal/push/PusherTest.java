@@ -16,6 +16,7 @@ import io.pharos.testcluster.TestCluster;
 import io.pharos.testkit.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ class PusherTest {
     @BeforeEach
     void start() throws IOException {
         pusher = new Pusher(client, clock);
-        metricsUrl = pusher.serveMetrics(new InetSocketAddress("127.0.0.1", 0), "--metrics");
+        metricsUrl = pusher.serveMetrics(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "--metrics");
     }
 
     @AfterEach

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Queue;
@@ -39,7 +40,7 @@ final class Receiver implements AutoCloseable {
     }
 
     Receiver(int port, Handler handler) throws IOException {
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 1_000);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
         server.setExecutor(threads);
         server.createContext("/", exchange -> {
             try (exchange) {
