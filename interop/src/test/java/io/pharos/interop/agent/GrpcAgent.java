@@ -111,6 +111,11 @@ public final class GrpcAgent {
                 producer.send(message(words.get(1), words.get(2))
                         .setPriority(Integer.parseInt(words.get(3)))
                         .build());
+            case "timer" ->
+                producer.send(message(words.get(1), words.get(2))
+                        .addProperty("PHAROS_TIMER_NAME", words.get(3))
+                        .setDeliveryTimestamp(Long.parseLong(words.get(4)))
+                        .build());
             case "consume" -> consume(words.get(1), words.get(2));
             case "push" -> push(words.get(1), words.get(2));
             default -> throw new IllegalArgumentException(words.toString());

@@ -3,6 +3,8 @@ package io.pharos.interop.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.admin.PharosAdmin;
+import io.pharos.admin.TimerPage;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
@@ -10,10 +12,13 @@ import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.DeferredClient;
 import io.pharos.interop.peer.GrpcClient;
 import io.pharos.interop.peer.LiteClient;
 import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.PopPeers;
+import io.pharos.interop.peer.Release;
 import io.pharos.protocol.broker.SetRequestMode;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
@@ -67,6 +72,51 @@ class GrpcClusterTest extends GrpcClientCases {
 
         awaitNoLag(group, topic);
         assertThat(seen.get()).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void severalInstancesOfApachesProducersNameAndReplaceTimersInTwoGroups() {
+        String topic = topic("Deadlines");
+        List<GrpcClient> byGrpc = List.of(client("java"), peers.java(cluster.endpoint(), PopPeers.LONG_TIMEOUT));
+        List<DeferredClient> byRemoting = List.of(
+                lab.deferredClient(Release.V5_5_0, cluster.nameServer(), "first"),
+                lab.deferredClient(Release.V5_5_0, cluster.nameServer(), "second"));
+        long later = System.currentTimeMillis() + 3_600_000;
+        for (int name = 0; name < 8; name++) {
+            for (GrpcClient instance : byGrpc) {
+                instance.setTimer(topic, "replaced", "grpc-" + name, later);
+            }
+        }
+        for (DeferredClient instance : byRemoting) {
+            // It takes the four queues in turn.
+            for (int send = 0; send < 4; send++) {
+                instance.order("send", topic, "cancelled", "PHAROS_TIMER_NAME=remoting", "TIMER_DELAY_SEC=3600");
+            }
+        }
+
+        try (PharosAdmin timers = PharosAdmin.connect(cluster.nameServer());
+                Producer producer = remoting.producer().sendTimeout(TIMEOUT).start()) {
+            assertThat(timers.timers().find(topic, "remoting"))
+                    .extracting(TimerPage.Timer::broker)
+                    .containsExactlyInAnyOrder("a", "b");
+            assertThat(producer.cancelTimer(topic, "remoting")).isTrue();
+            assertThat(timers.timers().list(topic, 100, null).timers())
+                    .hasSize(8)
+                    .extracting(TimerPage.Timer::broker)
+                    .contains("a", "b");
+            for (int name = 0; name < 8; name++) {
+                Message now = Message.of(topic, "due" + name)
+                        .withTimerName("grpc-" + name)
+                        .withDelay(Duration.ZERO);
+                assertThat(producer.setTimer(now).replaced()).isTrue();
+            }
+
+            assertThat(client("java").receive(group("deadlines", false), topic, "*", 8))
+                    .hasSize(8)
+                    .allMatch(message -> message.startsWith("due"));
+            eventually()
+                    .until(() -> timers.timers().list(topic, 100, null).timers().isEmpty());
+        }
     }
 
     @Test

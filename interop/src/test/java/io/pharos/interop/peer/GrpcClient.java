@@ -37,6 +37,11 @@ public final class GrpcClient {
                 .get(0);
     }
 
+    /** Only the Java client. */
+    public void setTimer(String topic, String body, String name, long deliverAtMillis) {
+        order("timer", topic, body, name, Long.toString(deliverAtMillis));
+    }
+
     public void recall(String topic, String handle) {
         order("recall", topic, handle);
     }
