@@ -144,7 +144,7 @@ class OutageCommandsTest {
                 query("00010", "group describe billing", "orders"),
                 query("00010", "message find orders --key first", "first"),
                 query("00010", "timer list orders", "DUE"),
-                query("00010", "timer cancel orders unknown", "none pending"),
+                query("00110", "timer cancel orders unknown", "none pending"),
                 query("00010", "message trace orders --key first", "billing"),
                 query("00010", "lite list chats", "alice"),
                 query("00010", "dlq list", "billing"),

@@ -104,11 +104,11 @@ public final class NamedTimers {
         CompletableFuture<Change> result = new CompletableFuture<>();
         var unused = stored.whenComplete((appended, failure) -> {
             if (appended == null || StoreResponses.codeOf(appended) != ResponseCode.SUCCESS) {
-                var ending = state.applied().whenComplete((done, lost) -> changes.end(name));
+                var unusedEnd = state.applied().whenComplete((done, lost) -> changes.end(name));
                 complete(result, appended, failure, false);
                 return;
             }
-            var ending = state.appliedTo(appended.endOffset()).whenComplete((done, lost) -> {
+            var unusedEnd = state.appliedTo(appended.endOffset()).whenComplete((done, lost) -> {
                 boolean hit = changes.takeHit(name, appended.physicalOffset(0));
                 changes.end(name);
                 complete(result, appended, lost, hit);
