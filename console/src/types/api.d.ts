@@ -308,6 +308,15 @@ declare namespace Api {
         unpackedBytes: number;
     };
     type BrokerStorage = { retentionHours: number; localBytes: number; tier: Tier | null; topics: TopicStorage[] };
+    type Client = {
+        id: string;
+        host: string;
+        language: string | null;
+        endpoint: string | null;
+        producerGroups: string[];
+        brokers: string[];
+    };
+    type Clients = Report<{ clients: Client[]; total: number }>;
     type Storage = Report<{ brokers: { broker: string; storage: BrokerStorage }[] }>;
 
     type AclEntry = { policy: string; resource: string; actions: string[]; sourceIps: string[]; decision: string };

@@ -200,6 +200,25 @@ class BrowserTest {
     }
 
     @Test
+    void listsAProducerWhileItIsConnected() {
+        cluster.createTopic("orders", 1);
+        try (PharosClient client = PharosClient.builder(
+                        broker.client().nameServers().get(0))
+                .name("checkout")
+                .connect()) {
+            client.producer().group("shop").start().send(Message.of("orders", "x"));
+            open("/");
+            link("Clients").click();
+
+            assertThat(page.locator("tbody tr")).containsText(Pattern.compile("checkout.*127.0.0.1.*shop.*JAVA"));
+            page.getByPlaceholder("Search clients").fill("billing");
+            assertThat(page.getByText("Nothing matches")).isVisible();
+        }
+        open("/clients");
+        assertThat(page.getByText("No client is connected")).isVisible();
+    }
+
+    @Test
     void buttonsOfARowStayOnTheScreenOfAPhone() {
         cluster.createTopic("orders-of-a-shop-with-a-long-name", 1);
         MessageId first = ConsoleFixture.send(broker, "orders-of-a-shop-with-a-long-name", "poison");

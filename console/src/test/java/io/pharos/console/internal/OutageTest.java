@@ -153,6 +153,7 @@ class OutageTest {
                 "/groups/billing",
                 "/groups/billing/dead-letters",
                 "/groups/billing/history",
+                "/clients",
                 "/storage",
                 "/quotas")) {
             assertThat(api.get(path).at("/failures/0/target").asText()).as(path).isEqualTo("b");

@@ -106,6 +106,7 @@ public final class ClusterApi implements AutoCloseable {
         new UserApi(reader, writer).register(routes);
         new QuotaApi(reader, writer).register(routes);
         new StorageApi(reader).register(routes);
+        new ClientsApi(reader).register(routes);
         new LiteApi(reader).register(routes);
         new TimerApi(reader, writer).register(routes);
         new ReplicationApi(reader, snapshots).register(routes);

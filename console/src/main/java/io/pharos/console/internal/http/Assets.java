@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 public final class Assets {
     /** The first segments of the pages' paths. */
     static final List<String> SECTIONS =
-            List.of("topics", "groups", "messages", "brokers", "users", "quotas", "storage");
+            List.of("topics", "groups", "messages", "clients", "brokers", "users", "quotas", "storage");
 
     private static final String ROOT = "/io/pharos/console/web/";
     private static final Pattern FILE = Pattern.compile("(?:[a-z]+/)*[a-z0-9-]+\\.(js|css|svg)");

@@ -459,6 +459,13 @@ export const chinese = {
         "例如 12h、30d、forever 或 default。留空则保持不变。",
     "Order per key": "按 Key 保序",
     "Consumers that pop process one message of each key at a time.": "Pop 消费者对每个 Key 一次只处理一条消息。",
+    "Producer groups": "生产者组",
+    "gRPC or HTTP endpoint": "gRPC 或 HTTP 接入点",
+    "No client is connected": "没有已连接的客户端",
+    "{0} clients match. Search to see the others.": "共有 {0} 个客户端匹配。请搜索以查看其余客户端。",
+    "Producers, and the clients of gRPC and HTTP. A consumer group's page lists its members.":
+        "生产者，以及 gRPC 和 HTTP 的客户端。消费者组的成员见该组的页面。",
+    "Search clients": "搜索客户端",
     "Ordered group": "顺序消费者组",
     "Ordered topic": "顺序主题",
     "Out, msg/s": "读取（条/秒）",

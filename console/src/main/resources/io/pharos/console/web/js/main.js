@@ -4,6 +4,7 @@ import { ApiError, request, SeesCluster, Session, useResource } from "./api.js";
 import { t } from "./i18n.js";
 import { Broker } from "./pages/broker.js";
 import { Brokers } from "./pages/brokers.js";
+import { Clients } from "./pages/clients.js";
 import { Group } from "./pages/group.js";
 import { Groups } from "./pages/groups.js";
 import { Login } from "./pages/login.js";
@@ -36,6 +37,8 @@ function page(seesCluster) {
             return name ? h(Broker, { key: name, name, tab }) : h(Brokers, null);
         case "users":
             return name ? h(User, { key: name, name }) : h(Users, null);
+        case "clients":
+            return h(Clients, null);
         case "quotas":
             return h(Quotas, null);
         case "storage":

@@ -11,7 +11,7 @@ import { Toast } from "./toast.js";
 import { ChangeWarnings } from "./warnings.js";
 
 /** The pages that need a right on the whole cluster. */
-export const CLUSTER_SECTIONS = ["brokers", "storage", "users", "quotas"];
+export const CLUSTER_SECTIONS = ["clients", "brokers", "storage", "users", "quotas"];
 
 /** @returns {{name: import("./icons.js").IconName, href: string, key: string, label: string}[]} */
 const allSections = () => [
@@ -19,6 +19,7 @@ const allSections = () => [
     { name: "topics", href: "/topics", key: "t", label: t("Topics") },
     { name: "groups", href: "/groups", key: "g", label: t("Consumer groups") },
     { name: "messages", href: "/messages", key: "m", label: t("Messages") },
+    { name: "clients", href: "/clients", key: "c", label: t("Clients") },
     { name: "brokers", href: "/brokers", key: "b", label: t("Brokers") },
     { name: "storage", href: "/storage", key: "s", label: t("Storage") },
     { name: "users", href: "/users", key: "u", label: t("Users") },
