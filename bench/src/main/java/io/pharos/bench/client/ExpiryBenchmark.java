@@ -85,7 +85,9 @@ public final class ExpiryBenchmark extends Benchmark {
         });
         Map<String, Double> figures;
         try (consumer) {
-            Uninterruptibles.awaitUninterruptibly(finished, TIMEOUT);
+            if (!Uninterruptibles.awaitUninterruptibly(finished, TIMEOUT)) {
+                throw new IOException(backlog.topic + " has not delivered its last message");
+            }
             figures = meter.stop(workload, messages);
         }
         if (deliveries.get() != backlog.deliveries) {
