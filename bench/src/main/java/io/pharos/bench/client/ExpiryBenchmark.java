@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                 "How fast a consumer passes expired messages, beside reading those of a topic without expiry. The warm-up is in rounds.")
 public final class ExpiryBenchmark extends Benchmark {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final int BATCH = 1_000;
+    private static final int BATCH = 32;
 
     @Option(names = "--messages", description = "of one backlog, with 100 bytes each")
     private int messages = 1_000_000;

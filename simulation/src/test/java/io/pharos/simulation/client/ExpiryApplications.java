@@ -20,6 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Applications whose messages have a time to live, with Pharos's client. */
 final class ExpiryApplications {
     private static final Duration INVISIBLE_TIME = Duration.ofSeconds(10);
+    private static final int RECEIVES_PER_ROUND = 10;
 
     private ExpiryApplications() {}
 
@@ -56,7 +57,7 @@ final class ExpiryApplications {
                 .startPopping());
         client.repeat(15, () -> {
             try {
-                while (receive(client.history, consumer)) {
+                for (int left = RECEIVES_PER_ROUND; left > 0 && receive(client.history, consumer); left--) {
                     Time.sleep(0.01);
                 }
             } catch (PharosException failure) {
