@@ -28,7 +28,9 @@ final class HashFilter {
     }
 
     byte[] bytes() {
-        return words.array();
+        byte[] bytes = new byte[words.limit()];
+        words.get(0, bytes);
+        return bytes;
     }
 
     private int positionOf(long hash) {
