@@ -93,12 +93,20 @@ final class RequestHeaders {
             out.accept("Pharos-Properties", asJson(properties));
         }
         out.accept("ce-specversion", "1.0");
-        out.accept("ce-id", webhookId);
+        writeEventAttribute(message, "ce-id", webhookId, out);
         // The source is a URI reference, in which a topic's % and | are encoded before the header is.
-        out.accept("ce-source", "/topics/" + encode(topic.replace("|", "%7C")));
-        out.accept("ce-type", tag == null ? DEFAULT_EVENT_TYPE : tag);
-        out.accept("ce-time", message.bornTime().toString());
+        writeEventAttribute(message, "ce-source", "/topics/" + encode(topic.replace("|", "%7C")), out);
+        writeEventAttribute(message, "ce-type", tag == null ? DEFAULT_EVENT_TYPE : tag, out);
+        writeEventAttribute(message, "ce-time", message.bornTime().toString(), out);
+        writeEventAttribute(message, "ce-subject", null, out);
         writeIfPresent("ce-partitionkey", key, out);
+    }
+
+    /** A CloudEvent that was sent over HTTP has its attributes in properties, already encoded. */
+    private static void writeEventAttribute(
+            ReceivedMessage message, String name, @Nullable String fallback, BiConsumer<String, String> out) {
+        writeIfPresent(
+                name, message.property(name).filter(RequestHeaders::isPrintable).orElse(fallback), out);
     }
 
     private static void writeIfPresent(String name, @Nullable String value, BiConsumer<String, String> out) {

@@ -116,6 +116,16 @@ class RequestHeadersTest {
     }
 
     @Test
+    void cloudEventKeepsItsOwnAttributes() {
+        Map<String, String> event =
+                Map.of("ce-id", "7", "ce-type", "order.paid", "ce-source", "/shop", "ce-subject", "a%20b");
+
+        assertThat(of(new Stored("Orders", "ID", "{}", 0, event))).containsAllEntriesOf(event);
+        assertThat(of(new Stored("Orders", "ID", "{}", 0, Map.of("ce-subject", "a\r\nb", "ce-other", "x"))))
+                .doesNotContainKeys("ce-subject", "ce-other");
+    }
+
+    @Test
     void usersTextStaysInsideItsHeader() {
         String text = "é\u007f\r\nX-Admin: 1";
         Map<String, String> properties = new HashMap<>();
