@@ -41,7 +41,7 @@ class NamedTimerTest {
 
     @BeforeEach
     void start() throws Exception {
-        rig = new DeferredRig(folder);
+        rig = new DeferredRig(folder, "metricsPort=0");
     }
 
     @AfterEach
@@ -121,6 +121,20 @@ class NamedTimerTest {
         assertThat(set("a", "a2", HOUR)).isTrue();
         assertThat(cancel("b")).isTrue();
         assertThat(allThatArrive()).containsExactly("a2");
+    }
+
+    @Test
+    void metricsCountNamesReplacementsAndCancellations() throws Exception {
+        for (String name : List.of("a", "a", "a", "b", "c")) {
+            set(name, "x", HOUR);
+        }
+        cancel("b");
+        cancel("b");
+
+        assertThat(GroupRig.page(rig.broker(), "/metrics"))
+                .containsPattern("(?m)^pharos_timer_names\\S* 2\\.0")
+                .containsPattern("(?m)^pharos_timers_replaced_total\\S* 2\\.0")
+                .containsPattern("(?m)^pharos_timers_cancelled_total\\S* 1\\.0");
     }
 
     @Test

@@ -16,6 +16,8 @@ import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.migration.GetWayBack;
 import io.pharos.protocol.internal.migration.PrepareWayBack;
+import io.pharos.protocol.internal.timer.CancelTimer;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testkit.ManualTable;
 import java.io.ByteArrayInputStream;
@@ -100,6 +102,23 @@ class WayBackTest {
             assertThat(folder.resolve("timers")).isDirectoryNotContaining("glob:**/lost-*");
             rig.advance(Duration.ofHours(3));
             rig.awaitBodies(TOPIC, "later", "latest");
+        }
+    }
+
+    @Test
+    void onlyTheLastTimerOfANameIsHandedOver() throws Exception {
+        try (DeferredRig rig = new DeferredRig(folder)) {
+            rig.send("replaced", "TIMER_DELAY_SEC=3600", TimerNames.PROPERTY + "=a");
+            rig.send("replacement", "TIMER_DELAY_SEC=3600", TimerNames.PROPERTY + "=a");
+            rig.send("cancelled", "TIMER_DELAY_SEC=3600", TimerNames.PROPERTY + "=b");
+            succeeds(rig.ask(new CancelTimer(TOPIC, "b")));
+            succeeds(rig.ask(new PrepareWayBack(true)));
+
+            assertThat(rig.restart(this::runApache).sentence()).isEmpty();
+
+            assertThat(rig.stat("timerCongestNum")).isOne();
+            rig.advance(Duration.ofHours(2));
+            rig.awaitBodies(TOPIC, "replacement");
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 final class Traffic implements AutoCloseable {
     private static final List<Function<Clients, Load>> LOADS = List.of(
             TimerLoad::new,
+            NamedTimerLoad::new,
             OpenTransactionLoad::new,
             RetryLoad::new,
             DroppedLetterLoad::new,
