@@ -186,7 +186,7 @@ class FirstStepsTest {
         type("tab() (set +e; COMP_LINE=$1 COMP_POINT=${#1} COMP_WORDS=($1); COMP_CWORD=$((${#COMP_WORDS[@]} - 1));"
                 + " $(complete -p pharos | grep -o '_complete\\w*'); echo \"${COMPREPLY[@]}\")");
         type("tab 'pharos consume paym'", "payments");
-        type("tab 'pharos consume payments -n 127.0.0.1:9876 --group led'", "ledger");
+        type("tab 'pharos consume payments -n 127.0.0.1:9876 --group acc'", "accounts");
         type("tab 'pharos group desc'", "describe");
     }
 
