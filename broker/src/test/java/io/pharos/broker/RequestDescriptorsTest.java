@@ -78,16 +78,16 @@ class RequestDescriptorsTest {
     void requestsOfOtherServersAreOnTheBrokerPlane() {
         assertThat(codes(request -> request.plane() == Plane.BROKER))
                 .containsExactly(
-                        43, 45, 905, 31_080, 31_081, 31_082, 31_083, 31_088, 31_089, 31_105, 31_110, 31_200, 31_207,
-                        31_260, 31_271, 31_293, 31_297, 31_298);
+                        43, 45, 905, 31_080, 31_081, 31_082, 31_083, 31_088, 31_089, 31_105, 31_110, 31_111, 31_200,
+                        31_207, 31_260, 31_271, 31_293, 31_297, 31_298);
     }
 
     @Test
     void sendsLocksAndPopAreRelayed() {
         assertThat(codes(request -> request.servedBy() == RequestDescriptor.ServedBy.MASTER_VIA_RELAY))
                 .containsExactly(
-                        10, 36, 37, 41, 42, 310, 320, 324, 325, 370, 31_190, 31_286, 200_050, 200_051, 200_052, 200_053,
-                        200_054, 200_055, 200_070, 200_071, 200_151);
+                        10, 36, 37, 41, 42, 310, 320, 324, 325, 370, 31_054, 31_055, 31_190, 31_286, 200_050, 200_051,
+                        200_052, 200_053, 200_054, 200_055, 200_070, 200_071, 200_151);
     }
 
     @Test

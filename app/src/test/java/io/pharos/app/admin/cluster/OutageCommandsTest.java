@@ -65,7 +65,7 @@ class OutageCommandsTest {
 
     /** Workloads, and procedures that need another machine, region or tier. Their own tests stop servers. */
     private static final Pattern NOT_IN_THE_TABLE = Pattern.compile(
-            "console|push|produce|consume|perf .*|migrate|go-back|acl export"
+            "completion names|console|push|produce|consume|perf .*|migrate|go-back|acl export"
                     + "|(nameserver|controller|replica) (add|replace|retire)|(nameserver|controller) remove|mirror .*|storage verify");
 
     @TempDir
@@ -143,7 +143,7 @@ class OutageCommandsTest {
                 query("00010", "group list", "billing"),
                 query("00010", "group describe billing", "orders"),
                 query("00010", "message find orders --key first", "first"),
-                query("00010", "timer list orders", "DUE"),
+                query("00110", "timer list orders", "DUE"),
                 query("00110", "timer cancel orders unknown", "none pending"),
                 query("00010", "message trace orders --key first", "billing"),
                 query("00010", "lite list chats", "alice"),

@@ -87,6 +87,9 @@ class RemedyCoverageTest {
             // Only its skip. No test follows the reset for a message that has expired.
             Map.entry("StallTexts: group", "StalledConsumersTest"),
             Map.entry("StandbyCheck: mirror recover", "RegionRetentionTest"),
+            Map.entry("StorageProblem: group create", "LifetimeGuidesTest"),
+            Map.entry("StorageProblem: group delete", "LifetimeGuidesTest"),
+            Map.entry("StorageProblem: topic update", "LifetimeGuidesTest"),
             Map.entry("UnorderedRead: group update", "GrpcOperationsTest"));
 
     private static final Pattern COMMAND = Pattern.compile("['\"]pharos ([a-z][a-z-]*(?: [a-z][a-z-]*)?)");

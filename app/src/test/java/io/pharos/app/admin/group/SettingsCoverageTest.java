@@ -56,6 +56,8 @@ class SettingsCoverageTest {
             lane.match broker LaneStateTest slaveDividesTheMessagesAsItsMasterDoes
             lane.closed app LanesTest promotionUnderLoadLosesNothing
             lane.idle.seconds app LanesTest idleLaneHandsBackOnlyWhatItHasNotFinished
+            ttl.dead.letter broker MessageExpiryTest eachExpiredMessageBecomesOneDeadLetterThatDoesNotExpire
+            ttl.dead.letter app LifetimeGuidesTest expiredCodesBecomeDeadLettersThatCanBeResent
             lite.bind.topic grpc LiteApiTest aLiteConsumerGetsNothingWhileItsGroupIsNotBound
             lite.bind.topic http HttpApiTest whatCannotWorkIsRefusedAlsoWhereTheTopicIsNot
             lite.sub.model grpc LiteApiTest anEvictedClientIsNotifiedAndDoesNotReturnThroughItsNextSync

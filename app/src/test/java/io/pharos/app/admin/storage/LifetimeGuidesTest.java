@@ -173,6 +173,9 @@ class LifetimeGuidesTest {
         assertThat(everything("doctor"))
                 .contains("keeps no messages for group billing")
                 .doesNotContain(held);
+        cluster.ok("group create billing");
+        assertThat(everything("doctor")).doesNotContain("keeps no messages");
+        cluster.ok("group delete billing --yes");
         cluster.ok("topic update invoices --keep-max-age off");
         assertThat(everything("doctor")).doesNotContain("billing");
         cluster.advanceWallClock(Duration.ofHours(1));
