@@ -21,7 +21,6 @@ final class CommandSections {
     private CommandSections() {}
 
     static void install(CommandLine root) {
-        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandSections::render);
     }
 

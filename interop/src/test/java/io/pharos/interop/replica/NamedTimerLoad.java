@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.interop.admin.Fixtures;
+import io.pharos.interop.replica.Cluster.Machine;
 import io.pharos.protocol.internal.timer.CancelTimer;
 import io.pharos.protocol.internal.timer.TimerNames;
 import java.time.Duration;

@@ -59,10 +59,10 @@ public abstract class ClientCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             order = 101,
-            description = "table (default) or json. --json is short for the latter.")
+            description = "table (default) or json.")
     private Format format = Format.TABLE;
 
-    @Option(names = "--json", hidden = true)
+    @Option(names = "--json", order = 101, description = "Short for --output json.")
     private boolean json;
 
     @Option(

@@ -74,6 +74,7 @@ class GuessedCommandsTest {
         assertThat(typed("help").out().lines().filter(line -> line.matches("[A-Z].*:| (produce|doctor|drain) [A-Z].*")))
                 .map(line -> line.endsWith(":") ? line : line.split(" ", -1)[1])
                 .containsExactly(
+                        "Commands:",
                         "Start servers:",
                         "Work with messages:",
                         "produce",
