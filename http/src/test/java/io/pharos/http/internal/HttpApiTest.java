@@ -98,6 +98,7 @@ class HttpApiTest {
         cluster = TestCluster.local(directory)
                 .brokerClock(clock)
                 .brokerSettings(
+                        TwoGroups.NO_IDLE_CLOSE,
                         "traceTopicEnable=true",
                         "enablePropertyFilter=true",
                         "maxMessageSize=500000",

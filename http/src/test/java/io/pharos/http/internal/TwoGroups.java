@@ -24,6 +24,9 @@ import java.util.Map;
 
 /** The broker groups a and b, which serve the API with the memory of the default heap. */
 final class TwoGroups implements AutoCloseable {
+    /** A skip of the clock would otherwise close the idle connections, while the test's next request is on its way. */
+    static final String NO_IDLE_CLOSE = "serverChannelMaxIdleTimeSeconds=86400";
+
     final SkippingClock clock = new SkippingClock();
     final MemoryBudget memoryOfA = new MemoryBudget(256 << 20);
     final TestCluster cluster;
@@ -34,7 +37,7 @@ final class TwoGroups implements AutoCloseable {
     TwoGroups(Path directory) throws IOException {
         cluster = TestCluster.local(directory)
                 .brokerClock(clock)
-                .brokerSettings("enablePropertyFilter=true", "mappedFileSizeCommitLog=" + (32 << 20))
+                .brokerSettings(NO_IDLE_CLOSE, "enablePropertyFilter=true", "mappedFileSizeCommitLog=" + (32 << 20))
                 .master("a")
                 .master("b")
                 .start();
