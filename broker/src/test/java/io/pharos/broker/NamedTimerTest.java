@@ -41,7 +41,7 @@ class NamedTimerTest {
 
     @BeforeEach
     void start() throws Exception {
-        rig = new DeferredRig(folder, "metricsPort=0");
+        rig = new DeferredRig(folder, "metricsPort", "0");
     }
 
     @AfterEach
