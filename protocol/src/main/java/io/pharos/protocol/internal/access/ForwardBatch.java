@@ -29,7 +29,7 @@ public record ForwardBatch(List<Entry> entries) implements DeclaredRequest {
 
     public static final int MAX_ENTRIES = 2_000;
 
-    /** After this time, a broker begins no further entry, so that a long chain of them does not delay the response. */
+    /** After this time, a broker begins no entry that follows another, so that a long chain does not delay the response. */
     public static final Duration TIME_LIMIT = Duration.ofSeconds(1);
 
     /**

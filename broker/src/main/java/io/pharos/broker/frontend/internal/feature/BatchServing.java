@@ -39,9 +39,10 @@ final class BatchServing {
             CompletableFuture<Optional<Reply>> previous = entry.after() < 0
                     ? CompletableFuture.completedFuture(Optional.of(Reply.OK))
                     : results.get(entry.after());
-            results.add(previous.thenCompose(earlier -> isSuccess(earlier) && clock.monotonicNanos() - deadlineNanos < 0
-                    ? pipeline.apply(entry.envelope()).thenApply(Optional::of)
-                    : CompletableFuture.completedFuture(Optional.empty())));
+            results.add(previous.thenCompose(
+                    earlier -> isSuccess(earlier) && (entry.after() < 0 || clock.monotonicNanos() - deadlineNanos < 0)
+                            ? pipeline.apply(entry.envelope()).thenApply(Optional::of)
+                            : CompletableFuture.completedFuture(Optional.empty())));
         }
         return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> Reply.ok(ForwardBatch.encodeResults(

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.internal.call.Failures;
 import io.pharos.broker.request.internal.RelayedConnection;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
@@ -21,10 +22,12 @@ import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -37,6 +40,14 @@ final class Forwarding {
 
     /** What an entry of a batch takes besides its texts and its body. */
     private static final int ENTRY_BYTES = 512;
+
+    private static final int MAX_ENTRIES_WITHOUT_TURN = 100;
+
+    /**
+     * By address, the end of the last large batch. These take turns, because all clients share one connection to a broker, where
+     * a request would otherwise time out behind many of them.
+     */
+    private final Map<String, CompletableFuture<Void>> lastLargeBatches = new ConcurrentHashMap<>();
 
     private final ClusterClient cluster;
     private final boolean controlled;
@@ -83,6 +94,26 @@ final class Forwarding {
         if (controlled && !signs) {
             return CompletableFuture.completedFuture(List.of());
         }
+        if (calls.size() <= MAX_ENTRIES_WITHOUT_TURN) {
+            return send(client, address, calls, maxBytes, timeout);
+        }
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<Void> previous = lastLargeBatches.put(address, ended);
+        return (previous == null ? CompletableFuture.<Void>completedFuture(null) : previous)
+                .thenCompose(turn -> send(client, address, calls, maxBytes, timeout))
+                .whenComplete((results, failure) -> {
+                    lastLargeBatches.remove(address, ended);
+                    if (failure != null && Failures.isOutage(failure)) {
+                        // Those that wait would otherwise each wait for their own timeout.
+                        ended.completeExceptionally(failure);
+                    } else {
+                        ended.complete(null);
+                    }
+                });
+    }
+
+    private CompletableFuture<List<Optional<Reply>>> send(
+            VerifiedConnection client, String address, List<BrokerCore.Call> calls, long maxBytes, Duration timeout) {
         List<ForwardBatch.Entry> entries = new ArrayList<>();
         long bytes = 0;
         for (BrokerCore.Call call : calls) {
