@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,8 @@ class KillTest {
 
     /** About the time that opening a store takes. */
     private static final int MAX_STARTUP_MILLIS = 50;
+
+    private static final int MIN_MESSAGES = 20;
 
     private static final long NUMBERS_PER_RUN = 1_000_000_000L;
 
@@ -123,6 +126,11 @@ class KillTest {
                 line = output.readLine();
             }
             assertThat(line).as("the process began").isNotNull();
+            // On a busy machine, the time until the kill may not suffice for any message.
+            List<String> lines = new ArrayList<>();
+            while (!earlyDeath && lines.size() < MIN_MESSAGES) {
+                lines.add(Objects.requireNonNull(output.readLine(), "the process ended by itself"));
+            }
             // This uses real time, because the instant of the kill must not matter.
             assertThat(process.waitFor(
                             random.nextInt(earlyDeath ? MAX_STARTUP_MILLIS : MAX_RUN_MILLIS), TimeUnit.MILLISECONDS))
@@ -130,8 +138,9 @@ class KillTest {
                     .isFalse();
             // Not Process.destroyForcibly(), which discards output that has not been read yet.
             process.toHandle().destroyForcibly();
-            for (line = output.readLine(); line != null; line = output.readLine()) {
-                String[] fields = line.split(" ", -1);
+            output.lines().forEach(lines::add);
+            for (String printed : lines) {
+                String[] fields = printed.split(" ", -1);
                 if (fields.length == 2 && fields[0].matches("[0-9]+")) {
                     ledger.acknowledged(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
                 }
