@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.INTEGRATION)
 class LifetimeInteropTest {
     private static final String TOPIC = "prices";
-    private static final String WITNESS = "unheld";
+    private static final String CONTROL_TOPIC = "unheld";
     private static final List<String> GROUPS = List.of("push", "orderly", "pop", "lite");
     private static final int INSTANCES = 2;
     private static final int MESSAGES = 200;
@@ -89,7 +89,7 @@ class LifetimeInteropTest {
         GROUPS.forEach(group -> run("group create " + group + " --attribute ttl.dead.letter=true"));
         run("topic create " + TOPIC + " -q 4 --retention 1h --ttl 1d --keep-max-age 7d --keep-for "
                 + String.join(",", GROUPS));
-        run("topic create " + WITNESS + " -q 1 --retention 1h");
+        run("topic create " + CONTROL_TOPIC + " -q 1 --retention 1h");
         brokers.forEach(broker -> admin.call(broker, new SetRequestMode(TOPIC, "pop", true, 0)));
         for (int instance = 0; instance < INSTANCES; instance++) {
             send(instance);
@@ -97,7 +97,7 @@ class LifetimeInteropTest {
 
         behindMillis.set(0);
         await().until(() -> brokers.stream()
-                .allMatch(broker -> GetMinOffset.Answer.from(admin.call(broker, new GetMinOffset(WITNESS, 0))
+                .allMatch(broker -> GetMinOffset.Answer.from(admin.call(broker, new GetMinOffset(CONTROL_TOPIC, 0))
                                         .ext())
                                 .offset()
                         > 0));
@@ -189,8 +189,8 @@ class LifetimeInteropTest {
                 batch.clear();
             }
         }
-        for (MessageQueue queue : producer.fetchPublishMessageQueues(WITNESS)) {
-            producer.send(new Message(WITNESS, new byte[1]), queue);
+        for (MessageQueue queue : producer.fetchPublishMessageQueues(CONTROL_TOPIC)) {
+            producer.send(new Message(CONTROL_TOPIC, new byte[1]), queue);
         }
     }
 

@@ -211,15 +211,15 @@ class PusherTest {
             request.exchange().getResponseHeaders().add("Retry-After", "1800");
             return isFirst.getAndSet(false) ? 429 : 204;
         });
-        Receiver witness = receiver(0, request -> 204);
+        Receiver control = receiver(0, request -> 204);
         pusher.run(List.of(
-                target("limited", "Limited", receiver.url(), 1, 0), target("witness", "Limited", witness.url(), 1, 0)));
+                target("limited", "Limited", receiver.url(), 1, 0), target("control", "Limited", control.url(), 1, 0)));
         send("Limited", "first", 1);
         awaitMetric("pharos_push_endpoint_down{group=\"limited\"} 1.0");
 
         clock.skip(Duration.ofMinutes(20).toMillis());
         send("Limited", "later", 99);
-        await().until(() -> witness.bodies().size() == 100);
+        await().until(() -> control.bodies().size() == 100);
         assertThat(receiver.requests).hasSize(1);
 
         clock.skip(Duration.ofMinutes(10).toMillis());
