@@ -18,10 +18,10 @@
   </licenses>
 
   <modules>
-    <module>suite</module>
+    <module>testing/suite</module>
     <module>base</module>
     <module>protocol</module>
-    <module>testkit</module>
+    <module>testing/testkit</module>
     <module>remoting</module>
     <module>store</module>
     <module>s3</module>
@@ -41,14 +41,14 @@
     <module>http</module>
     <module>push</module>
     <module>app</module>
-    <module>simulation</module>
+    <module>testing/simulation</module>
     <module>bom</module>
     <module>dist</module>
-    <module>interop/peers/rocketmq-4.9.7</module>
-    <module>interop/peers/rocketmq-5.5.0</module>
-    <module>interop/peers/rocketmq-5.5.1</module>
-    <module>interop/peers/proxy-5.5.0</module>
-    <module>interop</module>
+    <module>testing/interop/peers/rocketmq-4.9.7</module>
+    <module>testing/interop/peers/rocketmq-5.5.0</module>
+    <module>testing/interop/peers/rocketmq-5.5.1</module>
+    <module>testing/interop/peers/proxy-5.5.0</module>
+    <module>testing/interop</module>
     <module>bench</module>
   </modules>
 

@@ -28,7 +28,7 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: test-reports
-          path: "*/target/surefire-reports"
+          path: "**/target/surefire-reports"
   newer-java:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -113,7 +113,7 @@ class RemedyCoverageTest {
                 .as("remedies without a row in RemediesTest")
                 .isEmpty();
         List<String> rows = new RemediesTest().findingsAndCommands();
-        List<Path> tests = files("src/test", "app", "interop");
+        List<Path> tests = files("src/test", "app", "testing/interop");
         for (String remedy : remedies) {
             String command = remedy.substring(remedy.indexOf(": ") + 2);
             if (ROWS.containsKey(remedy)) {

@@ -31,11 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 class SettingsCoverageTest {
     /** A setting, and the module, the class and the method of a test that runs it with each kind of client. */
     private static final String WITH_EACH_CLIENT = """
-            retryMaxTimes interop RetryPolicyInteropTest consumerFollowsTheGroupsLimitAndBackoff
-            pharosRetryLimit interop RetryPolicyInteropTest consumerFollowsTheGroupsLimitAndBackoff
-            retry.backoff interop RetryPolicyInteropTest consumerFollowsTheGroupsLimitAndBackoff
-            consume.paused interop RetryPolicyInteropTest pauseHoldsEachKindAndOnlySendBacksNeedARetryQueue
-            retryQueueNums interop RetryPolicyInteropTest pauseHoldsEachKindAndOnlySendBacksNeedARetryQueue
+            retryMaxTimes testing/interop RetryPolicyInteropTest consumerFollowsTheGroupsLimitAndBackoff
+            pharosRetryLimit testing/interop RetryPolicyInteropTest consumerFollowsTheGroupsLimitAndBackoff
+            retry.backoff testing/interop RetryPolicyInteropTest consumerFollowsTheGroupsLimitAndBackoff
+            consume.paused testing/interop RetryPolicyInteropTest pauseHoldsEachKindAndOnlySendBacksNeedARetryQueue
+            retryQueueNums testing/interop RetryPolicyInteropTest pauseHoldsEachKindAndOnlySendBacksNeedARetryQueue
             """;
 
     /** The same for a test of its effect, or of the report or refusal that a consumer gets if it cannot follow the setting. */
@@ -44,11 +44,11 @@ class SettingsCoverageTest {
             consumeEnable grpc WholeTopicTest aGroupThatRefusesIsReportedAndDoesNotStopTheOthers
             notifyConsumerIdsChangedEnable broker ClientsTest broadcastMembersAndGroupsWithoutNotificationsAreNotNotified
             order.check app GrpcOperationsTest aGroupThatReadsAFifoTopicWithoutOrderIsReportedUntilTheRemedyIsFollowed
-            key.max.inflight interop KeysGuideTest apacheRocketMqsPushConsumerKeepsTheOrderOfAKeyThroughARetry
-            key.max.inflight interop KeysGuideTest aMemberThatPullsIsReported
-            key.property interop KeysGuideTest smallTenantsPassALargeBacklog
+            key.max.inflight testing/interop KeysGuideTest apacheRocketMqsPushConsumerKeepsTheOrderOfAKeyThroughARetry
+            key.max.inflight testing/interop KeysGuideTest aMemberThatPullsIsReported
+            key.property testing/interop KeysGuideTest smallTenantsPassALargeBacklog
             key.max.run broker KeyRunsTest consumerAndGroupDecideTheLength
-            pop.broadcast interop KeysGuideTest everyInstanceReceivesEveryMessage
+            pop.broadcast testing/interop KeysGuideTest everyInstanceReceivesEveryMessage
             pop.broadcast http HttpApiTest whatCannotWorkIsRefusedAlsoWhereTheTopicIsNot
             lane.of grpc GrpcLanesTest laneInheritsTheOrderAndTheKeyLimit
             lane.of broker LaneStateTest consumerThatCannotKeepItsGroupsPromiseIsTold

@@ -1,0 +1,50 @@
+package io.pharos.interop.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.OutsideProject;
+import io.pharos.interop.peer.Standalone;
+import io.pharos.suite.internal.Tags;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds, tests and runs the first application of the Spring Boot page, from the page's own text. */
+@Tag(Tags.INTEGRATION)
+class SpringGuideTest {
+    private static final Pattern FILE = Pattern.compile("(?ms)^`([\\w./]+)`\n\n```\\w+\n(.*?)^```");
+
+    @Test
+    void firstApplicationPassesItsTestAndShipsAfterARetry(@TempDir Path directory) throws Exception {
+        String page = Files.readString(Path.of("../../docs/applications/spring-boot.md"));
+        List<MatchResult> files = FILE.matcher(page).results().toList();
+        assertThat(files).hasSize(5);
+        assertThat(page).contains("\nmvn package\n", "\njava -jar target/shop-1.jar\n");
+        for (MatchResult file : files) {
+            Path path = directory.resolve("typed").resolve(file.group(1));
+            Files.createDirectories(path.getParent());
+            Files.writeString(path, file.group(2));
+        }
+
+        try (OutsideProject project = new OutsideProject(directory.resolve("typed"), directory.resolve("shop"));
+                Lab lab = new Lab(SpringGuideTest.class)) {
+            assertThat(project.build("package")).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+
+            Standalone servers = lab.standalone().awaitGreeting();
+            ChildJvm shop = lab.springBoot(
+                    project.directory.resolve("target/shop-1.jar"),
+                    List.of("--pharos.name-server=" + servers.nameServer()));
+            await().until(() -> shop.logged("shipped lamp at retry 1") > 0);
+            assertThat(shop.logged("the warehouse is closed")).isPositive();
+            await().until(() -> shop.logged("archived Invoice\\[item=lamp, currency=EUR]") > 0);
+        }
+    }
+}
