@@ -52,7 +52,8 @@ public final class CliBenchmark extends Benchmark {
             tools.add(new Tool("Baseline", root.resolve(baseline), Pair::pharos));
         }
         if (!withoutPeers) {
-            tools.add(new Tool("mqadmin", root.resolve("testing/interop/peers/stock"), pair -> "mqadmin " + pair.mqadmin));
+            tools.add(new Tool(
+                    "mqadmin", root.resolve("testing/interop/peers/stock"), pair -> "mqadmin " + pair.mqadmin));
         }
         for (Pair pair : COMMANDS) {
             runner.compare(pair.pharos, tools, WarmUp.rounds(warmUp, 0), (tool, turn) -> {

@@ -50,7 +50,8 @@ final class ApacheProxy implements AutoCloseable {
 
     ApacheProxy(Plan plan, List<String> jvmOptions) throws IOException {
         home = Files.createTempDirectory("bench-");
-        String classPath = Files.readString(plan.root.resolve("testing/interop/peers/proxy-5.5.0/target/classpath.txt"));
+        String classPath =
+                Files.readString(plan.root.resolve("testing/interop/peers/proxy-5.5.0/target/classpath.txt"));
         List<String> options = new ArrayList<>(Server.Launcher.OPENED);
         options.addAll(jvmOptions);
         options.addAll(List.of("-Duser.home=" + home, "-Drocketmq.home.dir=" + home));

@@ -72,7 +72,9 @@ class SimulationTest {
     void contributorsGuideShowsAScenarioThatRuns() throws IOException {
         String scenario = Files.readString(Path.of("src/test/resources/scenarios/fixed/dead-group-after-move.txt"));
 
-        assertThat(Path.of("../../CONTRIBUTING.md")).content(UTF_8).contains(scenario.replaceFirst("#.*\n", "") + "```");
+        assertThat(Path.of("../../CONTRIBUTING.md"))
+                .content(UTF_8)
+                .contains(scenario.replaceFirst("#.*\n", "") + "```");
     }
 
     private static DynamicTest result(String name, boolean hasPassed, String output) {

@@ -17,7 +17,8 @@ final class Changes {
     static final int CLOSEST_UNIT_TESTS = 40;
     static final int CLOSEST_INTEGRATION_TESTS = 16;
 
-    private static final Pattern BUILD_OF_MODULE = Pattern.compile("(" + BuiltModule.NAME + ")/(src/main/.*|pom\\.xml)");
+    private static final Pattern BUILD_OF_MODULE =
+            Pattern.compile("(" + BuiltModule.NAME + ")/(src/main/.*|pom\\.xml)");
     private static final Pattern BUILD_OF_ALL = Pattern.compile("pom\\.xml|\\.mvn/.*");
 
     private final Path root;

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class UsageGraph {
-    private static final Pattern SOURCE = Pattern.compile("([\\w-]+)/src/(main|test)/java/(.+)\\.java");
+    private static final Pattern SOURCE =
+            Pattern.compile("(" + BuiltModule.NAME + ")/src/(main|test)/java/(.+)\\.java");
     private static final Pattern CLASS_NAME = Pattern.compile("io[./]pharos(?:[./]\\w+)+");
     private static final Pattern SERVER = Pattern.compile("io\\.pharos\\.(broker|nameserver|controller)\\..*");
     private static final Pattern COMMAND = Pattern.compile("@Command\\([^)]*?name = \"([\\w-]+)\"");
@@ -160,8 +161,7 @@ final class UsageGraph {
         for (Path file : filesIn(sources, ".java")) {
             String name = nameOf(sources.relativize(file));
             String source = new String(Files.readAllBytes(file), UTF_8);
-            read.put(
-                    name, new Node(name, module.name(), kind.equals("test"), source, new HashSet<>()));
+            read.put(name, new Node(name, module.name(), kind.equals("test"), source, new HashSet<>()));
         }
         Path classes = module.directory().resolve("target").resolve(output);
         for (Path file : filesIn(classes, ".class")) {

@@ -31,7 +31,7 @@ class ChangesTest {
     void writeCheckout() throws IOException {
         write("broker/target/test.classpath", root + "/protocol/target/protocol.jar");
         write("app/target/test.classpath", root + "/broker/target/broker.jar");
-        write("interop/target/test.classpath", root + "/app/target/app.jar");
+        write("testing/interop/target/test.classpath", root + "/app/target/app.jar");
         main("protocol.GetSlots", "RequestSpec<GetSlots> SPEC");
         main("protocol.SendMessage", "RequestSpec<SendMessage> SPEC");
         main("broker.SlotExchange", "", "protocol.GetSlots");
@@ -157,7 +157,7 @@ class ChangesTest {
     }
 
     private static String moduleOf(String name) {
-        return name.substring(0, name.indexOf('.'));
+        return name.substring(0, name.indexOf('.')).replace("interop", "testing/interop");
     }
 
     private static String pathOf(String name) {
