@@ -10,6 +10,9 @@ import java.util.Map;
  * retry limit other than 16, where they differ from the previous declaration. Its other settings stay, and so do an operator's
  * changes. The startup fails if that is not possible. Immutable.
  *
+ * <p>If a value that was removed from the declaration is declared again, the group gets it unless an operator has set
+ * another one.
+ *
  * @param name without the namespace
  * @param maxRetries the retry limit of the consumers that set none, and of all that pop
  * @param attributes such as {@code key.max.inflight} or {@code pop.broadcast}

@@ -10,6 +10,8 @@ import org.springframework.util.Assert;
  * A bean of this type creates a topic at startup. An existing topic gets the queues and attributes that it lacks, unless an
  * operator has removed them since they were declared. It gets further broker groups only if it has never had a message. Immutable.
  *
+ * <p>The brokers' record of a topic holds the latest 1,024 characters of declared values.
+ *
  * @param name without the namespace
  * @param queues the number of queues on each broker
  * @param attributes such as {@code dedup.window}

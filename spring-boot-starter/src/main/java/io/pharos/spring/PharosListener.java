@@ -23,6 +23,8 @@ import java.lang.annotation.Target;
  *
  * <p>Text attributes may contain {@code ${...}} placeholders and <code>#{...}</code> expressions. An empty one takes its
  * value from {@code pharos.listener.*}.
+ *
+ * <p>A dead letter has no cause if the broker refuses the larger copy.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A clock that is behind writes store times that are too old. The file {@code clock-marks} has a line for each such part of the
  * log: its first offset, and the time by which its last record was really stored.
+ *
+ * <p>If the clock was behind, messages with too old a store time expire by the time at which they really arrived. The
+ * file {@code clock-marks} keeps that time, and is not in a backup. If the clock was ahead, messages with a store time
+ * in the future stay longer, and so may the later messages of their queue or log.
  */
 final class RetentionClock {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionClock.class);

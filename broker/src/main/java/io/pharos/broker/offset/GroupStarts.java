@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records the groups' starts, and agrees on the earliest with the other broker groups. Thread-safe. */
+/**
+ * Records the groups' starts, and agrees on the earliest with the other broker groups. Thread-safe.
+ *
+ * <p>A polling group that still pulls 15 s after it has received messages, and has committed none, gets a new start
+ * with its next consumer. Other broker groups learn a polling group's start only after its first commit.
+ */
 final class GroupStarts implements Starts {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStarts.class);
 

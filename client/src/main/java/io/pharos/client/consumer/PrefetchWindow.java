@@ -5,6 +5,8 @@ import java.time.Duration;
 /**
  * How many popped messages may wait for a listener thread: as many as the listener has just processed in one short period.
  * Slow calls do not count, so a slow listener leaves the backlog to the rest of its group. Not thread-safe.
+ *
+ * <p>An invisible time below 4 s shortens both the period and the time of a call that counts as slow.
  */
 final class PrefetchWindow {
     static final int MAX_MESSAGES = 2_000;

@@ -5,7 +5,14 @@ import io.pharos.client.internal.Children;
 import io.pharos.protocol.broker.MessageQueue;
 import java.util.List;
 
-/** A running consumer that calls a listener. Its threads keep the JVM alive until it is closed. Thread-safe. */
+/**
+ * A running consumer that calls a listener. Its threads keep the JVM alive until it is closed. Thread-safe.
+ *
+ * <p>A member that gets the retry of a topic that it does not subscribe to counts it as failed, and does not call its
+ * listener.
+ *
+ * <p>If a broker is unavailable, a pop listener repeats its acknowledgements and retry requests for one invisible time.
+ */
 public final class PushConsumer implements AutoCloseable {
     final Dispatcher dispatcher;
 

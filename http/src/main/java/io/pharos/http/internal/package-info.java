@@ -4,6 +4,8 @@
  *
  * <p>{@code HttpConnection} reads one request at a time, and enforces the limits of size and time. {@code HttpApi} admits a
  * request by its head, before its body is read. {@code openapi.json} describes the operations.
+ *
+ * <p>In the memory budget, a waiting receive counts 4 KiB. Each entry of a list counts 1 KiB and three times its JSON.
  */
 @NullMarked
 package io.pharos.http.internal;

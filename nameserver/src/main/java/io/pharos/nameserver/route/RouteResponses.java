@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Builds and caches route responses. A response is encoded at the first query after a change, and all clients then get
  * the same bytes. It is valid as long as the {@link Topic} instance that it was built from is current. The cache is
  * bounded in bytes. Thread-safe.
+ *
+ * <p>A zone name over 255 characters is rejected, because responses are cached by zone. The error for an unknown topic
+ * echoes 120 characters of its name, with control characters as {@code ?}.
  */
 final class RouteResponses {
     private static final int ENTRY_BYTES = 200;

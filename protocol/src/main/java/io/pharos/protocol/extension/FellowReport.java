@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of the peer name servers: the response to {@link GetDivergence}. Deeply immutable.
  *
+ * <p>A peer's {@code state} is {@code unasked}, {@code answering}, {@code absent}, {@code unsupported} (Apache
+ * RocketMQ), {@code unsigned}, {@code refusing} (a code other than 0 or 3), {@code malformed}, {@code not_stored} (a
+ * local disk failure, or over 5,000 records) or {@code itself}. The lists of missing brokers are empty unless it is
+ * {@code answering}.
+ *
  * @param fellows one entry per configured peer, in configuration order
  */
 public record FellowReport(List<Entry> fellows) {
@@ -23,7 +28,7 @@ public record FellowReport(List<Entry> fellows) {
      * The status of one peer name server.
      *
      * @param address as configured
-     * @param state lower-case word, see {@code docs/reference/protocol-extensions.md}
+     * @param state one of the words that {@link FellowReport} lists
      * @param ageMillis the time since its last valid response; null if there was none
      * @param missingHere brokers that only the peer has seen for at least two polls
      * @param missingThere brokers that only the responding name server has seen for at least two polls

@@ -7,8 +7,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains the response to a route query: the response to {@link ExplainRoute}. Its keywords are lower-case and listed
- * in {@code docs/reference/protocol-extensions.md}; later versions may add others. Deeply immutable.
+ * Explains the response to a route query: the response to {@link ExplainRoute}. Its keywords are listed below,
+ * and later versions may add others. Deeply immutable.
+ *
+ * <p>The body:
+ *
+ * <ul>
+ *   <li>The JSON has the question's {@code topic}, {@code zone} and {@code clientAddress}, and {@code now},
+ *       {@code result}, {@code code}, {@code summary}, {@code cause}, {@code revision}, {@code orderConf},
+ *       {@code brokers}, {@code brokersLeftOut} and {@code left}. Members without a value are omitted. Result,
+ *       permissions, addresses and revision come from one state of the topic; liveness, connections and fences are read
+ *       slightly later. A {@code topic} has at most 4,096 characters, and a {@code zone} 255.
+ *   <li>{@code result} is {@code found} (code 0), {@code not_found} (17), {@code not_ready} (1) or {@code not_allowed}
+ *       (16). The {@code cause} of a missing topic is {@code impossible_name}, {@code left}, {@code no_broker},
+ *       {@code other_spelling}, {@code just_started}, {@code created_by_use} (retry and dead-letter topics),
+ *       {@code no_automatic_creation}, {@code broker_left} (too many topics to remember) or {@code not_created}.
+ *   <li>A broker group's {@code writesStoppedBy} can have {@code broker_fence}, {@code topic_fence},
+ *       {@code topic_on_broker_fence}, {@code suspect} and {@code no_master}. Its {@code registeredPermission} and
+ *       {@code answeredPermission} have the bits 8 (priority), 4 (read), 2 (write) and 1 (inherit). A member's
+ *       {@code state} is {@code live}, {@code suspect}, {@code restored} or {@code gone}. In {@code left}, {@code why}
+ *       is {@code deleted} (at the name server), {@code unannounced} (by the broker), {@code unregistered},
+ *       {@code connection_closed}, {@code silent}, {@code not_back} (after a name server restart),
+ *       {@code other_cluster} or {@code other_name}.
+ * </ul>
  *
  * @param question the request
  * @param nowMillis the name server's clock, in epoch milliseconds

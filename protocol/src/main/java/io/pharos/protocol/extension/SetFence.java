@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Responses: 0 with an {@link Answer} when the decision is on disk and in the routes.
  *
+ * <p>The ext fields are {@code brokerName}, {@code cluster}, {@code topic}, {@code reason} and {@code expiresAt}, and
+ * LIFT_FENCE has the first four. The broker must be registered, or be a member that is down. A fence replaces one with
+ * the same key, and outlives its broker or topic. Code 1 means an invalid field, too many fences or a failed write, and
+ * code 2 means busy. A rejected request changes nothing.
+ *
  * @param cluster of the broker; null for the cluster in which it is registered
  * @param brokerName null for a topic everywhere
  * @param topic null for all topics of the broker

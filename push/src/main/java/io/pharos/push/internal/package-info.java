@@ -6,6 +6,8 @@
  * target or its group changes. A delivery has its own listener threads, connections and timer, so targets cannot delay each
  * other. Each thread makes one blocking request through {@code Endpoint}. {@code CircuitBreaker} has all rules on whether a
  * failure is the message's or the endpoint's.
+ *
+ * <p>A target pops nothing while its open requests exceed its equal share of an eighth of the heap.
  */
 @NullMarked
 package io.pharos.push.internal;

@@ -10,7 +10,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Checks the servers of the application's topics and its listeners, for the health indicators of both Boot releases. */
+/**
+ * Checks the servers of the application's topics and its listeners, for the health indicators of both Boot releases.
+ *
+ * <p>The topics of listeners and transactions may be missing while every broker group is up and a send would create
+ * them. A dead-letter topic may always be missing.
+ *
+ * <p>A listener that pulls notices a new refusal within 20 s.
+ */
 final class HealthCheck {
     private final PharosConnections connections;
     private final PharosProperties properties;

@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>A member that is removed before it has returned counts as retired for both.
+ *
+ * <p>If a caller has no right on the name servers, or uses {@code mqadmin}, the name servers admit a returning group.
+ * It repeats a deletion at once if the catalog has it, and otherwise keeps the messages.
  */
 final class ReturnGuard {
 

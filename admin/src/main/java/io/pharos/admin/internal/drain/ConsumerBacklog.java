@@ -31,7 +31,11 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds the messages on a draining broker that some group has not consumed. */
+/**
+ * Finds the messages on a draining broker that some group has not consumed.
+ *
+ * <p>Queues that were removed from a topic count only for the groups that have an offset in them.
+ */
 final class ConsumerBacklog {
     private final BrokerClient broker;
     private final DrainOptions options;

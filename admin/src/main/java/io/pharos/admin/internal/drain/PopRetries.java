@@ -18,7 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The popped messages on a draining broker that wait for their next attempt. Not thread-safe. */
+/**
+ * The popped messages on a draining broker that wait for their next attempt. Not thread-safe.
+ *
+ * <p>For retries that go to an Apache broker, a consumer group counts as popping if no member pulls its retries, and
+ * the source or the target has a trace of its pops.
+ */
 final class PopRetries {
     /** A consumer that only works on a message acknowledges it, or extends its invisible time again. */
     private static final long SETTLE_NANOS = Duration.ofSeconds(5).toNanos();

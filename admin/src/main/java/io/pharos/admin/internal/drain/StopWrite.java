@@ -25,7 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Stops and resumes writes to a broker. Every step is idempotent. */
+/**
+ * Stops and resumes writes to a broker. Every step is idempotent.
+ *
+ * <p>Apache's name server forgets a stop-write when it restarts or the broker's topics change. The drain then repeats
+ * it, and begins the quiet period again.
+ */
 public final class StopWrite {
 
     private final BrokerClient broker;

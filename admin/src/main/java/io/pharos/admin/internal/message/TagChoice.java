@@ -11,6 +11,10 @@ import java.util.function.Predicate;
 /**
  * Decides whether a text such as {@code a || b} or {@code *} is one tag or a subscription's expression. A producer may use
  * any text as a tag, and the narrower meaning wins.
+ *
+ * <p>If a stored dead letter has exactly the text of {@code --tag} as its tag, only that tag is selected, with a
+ * warning. {@code dlq drop} refuses an expression that would match other letters. {@code dlq resend --id A,B} names two
+ * letters, unless one has the id {@code A,B}. The console and {@code PharosAdmin} follow the same rules.
  */
 record TagChoice(AdminClient client, String group) {
     /** For reading and resending: an expression, unless a stored letter has that very tag. */

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The preview of an unplanned promotion.
  *
+ * <p>A promotion of other groups does not change a group whose present master has never had a standby.
+ *
  * @param needed false if the region is already active
  * @param replica the id of the replica that becomes the master
  * @param lastRecord when its last record was stored; null if unknown

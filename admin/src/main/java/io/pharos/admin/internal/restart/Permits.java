@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Expiring, exclusive permits. A caller first stores its own entry on a majority of the name servers, then reads a
  * majority, and withdraws if it finds another holder's. Two majorities overlap, so of two concurrent callers at least one
  * sees the other. No leader is involved, and entries survive restarts.
+ *
+ * <p>The permit of a server that did not respond lasts the whole two minutes.
+ *
+ * <p>A value has the expiry in epoch milliseconds, the holder's run, its address and its group, separated by spaces.
  */
 final class Permits {
     static final String NAMESPACE = "PHAROS_PERMITS";

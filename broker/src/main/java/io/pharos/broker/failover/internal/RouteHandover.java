@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a former master registered as the master until its successor has replaced it at the name servers. It relays sends
  * meanwhile, whereas Apache RocketMQ's producers fail at once on a route without a master. Runs on the replication loop.
+ *
+ * <p>A master that hands its role over holds new requests until its log is confirmed, and relays them to its successor.
+ * It stays in the routes until the name servers list that successor, for at most 10 s.
  */
 public final class RouteHandover {
     /** For a successor that cannot reach a name server. */

@@ -26,6 +26,9 @@
  *       applies every record after that snapshot. A master in that condition makes all slaves copy its state, so that
  *       the replicas agree.
  * </ol>
+ *
+ * <p>A replica does not start as a fixed master while its group has a master. Otherwise it drops its epochs, so that a
+ * later return to the group reports a diverged log and truncates nothing.
  */
 @NullMarked
 package io.pharos.broker.failover.internal;

@@ -15,6 +15,16 @@
  *   <li>A standby follows no master whose epoch is before that of its own last record.
  *   <li>A replica saves the messages of its tail before it truncates its log for a later term.
  * </ol>
+ *
+ * <p>Rare cases:
+ *
+ * <ul>
+ *   <li>A topic that only the old region has deleted gets its queues back, for which the replica reads its log once.
+ *   <li>Deduplication also drops a saved message that was sent again in a new transaction with the same idempotency
+ *       key, unless that was rolled back. While it is undecided, the message is refused.
+ *   <li>After a promotion, a consumer that starts in a queue without a stored offset begins at its configured position,
+ *       as in a new group.
+ * </ul>
  */
 @NullMarked
 package io.pharos.broker.mirror.internal;

@@ -7,6 +7,8 @@ import java.util.Set;
 /**
  * What groups are owed. Every view of lag comes from here: the metrics, Apache RocketMQ's statistics, and the tools. Thread-safe;
  * may read from disk, and throws {@link java.io.UncheckedIOException} if that fails.
+ *
+ * <p>A queue that was removed from its topic is part of the lag if the group has an offset there, or pops.
  */
 public interface GroupLag {
     /** The groups that have offsets, whether or not they are configured. */

@@ -13,7 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The processes that may choose the queues of one topic's keys from a cached route. Times are monotonic nanoseconds. Thread-safe. */
+/**
+ * The processes that may choose the queues of one topic's keys from a cached route. Times are monotonic nanoseconds. Thread-safe.
+ *
+ * <p>Up to six connections of a proxy's host count as one process for its gRPC producers. A master that has just taken
+ * over cannot count the processes for one grace period.
+ */
 final class RouteFollowers {
     /** Apache RocketMQ's proxy picks one of {@code rocketmqMQClientNum} connections for each send. */
     private static final int CONNECTIONS_PER_PROXY = 6;

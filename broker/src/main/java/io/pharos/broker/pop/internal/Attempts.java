@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * group starts the second run after a different delay.
  *
  * <p>Nothing of this is stored. If the end of an attempt is unknown, a push consumer gets the message as a suspect.
+ *
+ * <p>If another broker group forwards a simple consumer's calls, that consumer counts as lost after half of the
+ * invisible time without a pop.
  */
 public final class Attempts {
     private static final int LONE_RUNS = 2;

@@ -32,6 +32,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives each client of a group with {@code pop.broadcast} an instance, which has cursors and leases as a group has, and ends
  * it when the client is gone. It runs on the master. Thread-safe.
+ *
+ * <p>A client may receive the second before its subscription, and for three minutes after a break, everything since
+ * then. Apache's remoting consumers do not say when they have subscribed. One that a broker first sees within two
+ * minutes of its restart therefore receives everything since that restart, even if it is new.
+ *
+ * <p>The time of subscription is kept for 2,000 disconnected clients. A forgotten one that had not popped yet starts at
+ * its reconnection.
  */
 final class Broadcasts {
     private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);

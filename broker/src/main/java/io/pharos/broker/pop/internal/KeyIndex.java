@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys of a group's unfinished messages in a topic, as far as they have been read. A master derives it from the queues
  * and the pop state, and builds a new one when the group's queues, cursors or attributes are replaced. Thread-safe.
+ *
+ * <p>The broker reads ahead until 2,048 keys can take a turn, within its bound on memory, and does so again after a
+ * restart.
  */
 final class KeyIndex {
     private static final int BYTES_PER_QUEUE = 200;

@@ -7,7 +7,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps other messages from a consumer while it tries a suspect of {@link Attempts}. Thread-safe. */
+/**
+ * Keeps other messages from a consumer while it tries a suspect of {@link Attempts}. Thread-safe.
+ *
+ * <p>Apache's push consumers first finish their other messages, and get no new ones from that broker meanwhile. Each of
+ * those waits takes at most a minute. The second runs of two broker groups start 10 s apart, so a good message that
+ * takes longer can still share both crashes of a bad one.
+ */
 final class LoneRuns {
     /** A listener that hangs holds up its consumer's other messages no longer. */
     private static final long MAX_WAIT_NANOS = Duration.ofMinutes(1).toNanos();

@@ -44,6 +44,18 @@ import org.slf4j.LoggerFactory;
  * what pops have finished, and their commits finish the rest, until they have passed the cursor.
  *
  * <p>A poll is counted before it looks for pullers, and a puller is added before it looks for polls, so one of them sees the other.
+ *
+ * <p>Rare cases:
+ *
+ * <ul>
+ *   <li>A group with keys pops no retries while pulls hold a queue of their topic.
+ *   <li>gRPC consumers get no share when pull consumers divide the queues. Apache's push consumers in pop mode do, and
+ *       wait 12 s for it. After a restart, a queue waits 6 s for the member that pulled it, and after a failover for
+ *       its lock's holder. Without a lock, pops may come first, and repeat uncommitted messages. Without a master, a
+ *       slave serves pulls at their own offsets, so a consumer that has waited repeats messages.
+ *   <li>A pull consumer that has waited gets the retries of the pops without further delay. Pulls without a membership
+ *       neither wait nor make pops wait.
+ * </ul>
  */
 public final class QueueHandover implements Handover {
     private static final Logger LOG = LoggerFactory.getLogger(QueueHandover.class);

@@ -12,6 +12,16 @@
  *
  * <p>A request costs far more than a message in it, so Pharos's client sends few: bulk pops, and batches of
  * acknowledgements ({@code AckBatcher}), which the next pop can carry.
+ *
+ * <p>Rare cases:
+ *
+ * <ul>
+ *   <li>If a push consumer sends back a message that pops have retried, those retries can count too.
+ *   <li>A dead letter lacks the broker's own properties if all would exceed 32,767 bytes.
+ *   <li>Unlike in Apache RocketMQ, the poll time counts from the request's arrival and not from the client's clock, and
+ *       a notification may report a message that the filter then skips.
+ *   <li>An ordered pop that repeats the attempt id of a lost response gets the same messages at once.
+ * </ul>
  */
 @NullMarked
 package io.pharos.broker.pop.internal;

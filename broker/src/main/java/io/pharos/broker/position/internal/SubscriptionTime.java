@@ -3,6 +3,9 @@ package io.pharos.broker.position.internal;
 /**
  * Since when a broadcasting consumer has subscribed to a topic, in milliseconds since 1970. {@link Long#MAX_VALUE} means unknown.
  *
+ * <p>An added broker group or a new store infers a push consumer's subscription time from its requests and its clock.
+ * If that clock is slow, a new consumer may get earlier messages from a queue that has none older than two minutes.
+ *
  * @param seenMillis as this broker has seen it
  * @param inferredMillis as the consumer's requests suggest it, because it may have run before it found this broker
  */

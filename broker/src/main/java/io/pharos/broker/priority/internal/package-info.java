@@ -1,4 +1,8 @@
-/** Message priorities. */
+/**
+ * Message priorities.
+ *
+ * <p>A resent dead letter, and a retry that Apache RocketMQ has left in a store, are delivered after all priorities.
+ */
 @NullMarked
 package io.pharos.broker.priority.internal;
 

@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits the topics and groups that a user creates, explicitly or by using them. The creator is recorded before the
  * handler runs, so a confirmed topic always has its record. The request does not wait for that record. Thread-safe.
+ *
+ * <p>A one-way send or a send-back creates what it needs even beyond the limit, and that counts. A copy of the quotas
+ * to another broker group does not record who created what.
  */
 public final class CreationQuota {
     private static final Logger LOG = LoggerFactory.getLogger(CreationQuota.class);

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shares one rate of a consumer group among its readers. Those that find it used up are served in turn, so that a busy
  * queue cannot starve the others. Thread-safe.
+ *
+ * <p>The readers of a consumer group take turns: each pulled queue, and each popped topic. They wait within their long
+ * poll time; a pull that is no long poll waits for up to {@code quotaMaxDelayMillis}. If a request ends before its
+ * turn, as a pop without a poll time does, the next one gets that turn. It may borrow 20 ms of the rate, and at least
+ * one message, while the group is less than 100 ms ahead of its rate.
  */
 final class WaitingLine {
     private static final Duration TICK = Duration.ofMillis(20);

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The queues that a master had after a record of its log. Any other queue that a slave builds from the log up to there belongs to a topic that was deleted on Apache RocketMQ.
  *
+ * <p>A slave or standby that is added after a migration copies the messages of topics that Apache RocketMQ has deleted,
+ * and removes them from its queues when its first copy is complete.
+ *
  * @param record the record's log offset; negative if the master knew none
  * @param checksum of the record's header. After a change of master, the slave may get another log, to which the list does not apply
  */

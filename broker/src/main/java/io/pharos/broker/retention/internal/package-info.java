@@ -1,4 +1,8 @@
-/** Retention per topic. */
+/**
+ * Retention per topic.
+ *
+ * <p>A consumer that has already received an expired message can still send it back for a retry.
+ */
 @NullMarked
 package io.pharos.broker.retention.internal;
 

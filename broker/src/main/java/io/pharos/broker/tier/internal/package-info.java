@@ -50,6 +50,8 @@
  * <p>A restore downloads the newest backup whose checksum is right into {@code restore/}, and gives the catalog a new
  * id and generation. At its first start, the broker begins an empty log at the next segment after the backup's offset,
  * resumes each queue at its end, and installs the state. The messages stay in the bucket.
+ *
+ * <p>A new master continues the uploads, and a new replica copies only the local part of the log.
  */
 @NullMarked
 package io.pharos.broker.tier.internal;

@@ -12,6 +12,12 @@ import java.util.function.Predicate;
  * The record that a retry or dead letter was copied from. Its id does not say that, because a producer can send one message
  * object twice, or forward a received one to another topic.
  *
+ * <p>Retries and dead letters are followed to the topic's other brokers. If one of them could be a copy of several
+ * records, those are {@code unknown}.
+ *
+ * <p>An orderly consumer sends its dead letter to any broker of its retry topic. A trace misses it on a broker that
+ * lacks the traced topic. If the id is stored on several brokers, it counts for the record on its own broker.
+ *
  * @param candidates the records of this topic and broker that it may come from
  * @param isCertain whether it is known to come from the only candidate or, if there is none, from this topic
  */

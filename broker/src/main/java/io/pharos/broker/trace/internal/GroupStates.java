@@ -33,7 +33,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Derives a message's state for a consumer group from offsets, leases and subscriptions. Thread-safe. */
+/**
+ * Derives a message's state for a consumer group from offsets, leases and subscriptions. Thread-safe.
+ *
+ * <p>A push consumer's filter is known while the member that pulled the message is still connected with it. For other
+ * consumers, a member's subscription must be older than the message, and a message that a seek has skipped also counts
+ * as consumed.
+ */
 record GroupStates(Tracer.Sources sources) {
     private static final String UNCLEAR_FILTER = "its members' filters differ or cannot be evaluated";
 

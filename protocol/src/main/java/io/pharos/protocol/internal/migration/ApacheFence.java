@@ -10,6 +10,10 @@ import java.util.Map;
  * <p>Its {@code brokerRole} cannot change at run time, and it accepts sends whatever {@code brokerPermission} says.
  * Source: its {@code MixAll.properties2Object} and {@code SendMessageProcessor.preSend}.
  *
+ * <p>The settings are {@code brokerPermission=0}, {@code timerStopDequeue=true}, {@code enableRemoteEscape=false} and a
+ * {@code startAcceptSendRequestTimeStamp} in the year 10000, whose last bits record the former values. The new master
+ * registers with state version 1, so name servers of Pharos and of Apache RocketMQ 5 refuse the old one.
+ *
  * @param config the master's current configuration
  */
 public record ApacheFence(Map<String, String> config) {

@@ -13,6 +13,9 @@ import java.util.List;
  *
  * <p>Responses: 0 with at most {@link #MAX_RETRIES} of them, those of ordered consumers last; 3 from Apache RocketMQ and
  * Pharos 1.1.0.
+ *
+ * <p>For a drain, a popped message counts as a retry if it was delivered again or its consumer has set its invisible
+ * time, and if nothing has changed for 5 s. Its delivery attempt goes on counting at the new broker.
  */
 public record ListPopRetries() implements HeaderRequest {
     public static final RequestSpec<ListPopRetries> SPEC =

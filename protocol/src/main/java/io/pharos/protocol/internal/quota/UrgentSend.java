@@ -9,6 +9,9 @@ import java.nio.ByteBuffer;
  * A send whose producer is about to give up. A broker rejects it rather than store it after that. Apache RocketMQ ignores
  * the field.
  *
+ * <p>When a message of the Java client has less than 3 s left, the client says so, and the broker rejects it rather
+ * than store it too late.
+ *
  * @param maxDelayMillis how long a quota may delay it
  */
 public record UrgentSend(Request send, long maxDelayMillis) implements Request {

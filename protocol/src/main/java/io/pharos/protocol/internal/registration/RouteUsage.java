@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * How full a name server's routes are. It does not know who has created a topic, so the brokers divide its capacity into shares.
  * The unit is the memory of a topic that has a name of 64 characters and is on one broker group.
  *
+ * <p>A broker beyond its share still creates topics for retries and dead letters, and those with which it catches up.
+ *
  * @param used includes the topics of absent members, which need their memory again when they return
  */
 public record RouteUsage(long used, long capacity) {

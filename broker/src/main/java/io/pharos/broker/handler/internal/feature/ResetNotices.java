@@ -17,7 +17,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes running consumers follow an offset reset. Thread-safe. */
+/**
+ * Makes running consumers follow an offset reset. Thread-safe.
+ *
+ * <p>If a reset is still pending after 15 s, or a skip after 1 s, the broker sends RESET_CONSUMER_CLIENT_OFFSET (220)
+ * to the group's Java push consumers. One whose buffer is full does not pull, and would not learn of the reset
+ * otherwise.
+ */
 record ResetNotices(Pulling pulling, Clients clients, Offsets offsets, Scheduler timer, String broker)
         implements Resetter.Listener {
     /**

@@ -4,7 +4,21 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 
-/** Consecutive messages of one key that one consumer holds. Their numbers ascend. Not thread-safe. */
+/**
+ * Consecutive messages of one key that one consumer holds. Their numbers ascend. Not thread-safe.
+ *
+ * <p>Rare cases:
+ *
+ * <ul>
+ *   <li>The first delivery of a run's later messages uses an attempt only if the master no longer knows the run: after
+ *       a change of master, of the topic's queues or of the group's attributes, after a reset or a skip, and after ten
+ *       minutes without a pop.
+ *   <li>A new master does not know the runs. In a group with {@code key.max.run}, it therefore refuses an
+ *       acknowledgement while an earlier message of the same response and queue is unacknowledged.
+ *   <li>Runs only fill the room that is left in a response after every waiting key has had its turn. Pharos's listener
+ *       gives the rest of a run back after a second.
+ * </ul>
+ */
 final class Run {
     /** The object, its sets and its entry in a map. */
     static final int FIXED_BYTES = 220;
