@@ -71,18 +71,12 @@ class CodeTablesTest {
             }
             for (RequestSpec<?> spec : specs(file)) {
                 if (spec.code() >= FIRST_EXTENSION && spec.code() <= LAST_EXTENSION) {
-                    add(rows, spec.code(), spec.name(), purpose(source, spec));
+                    assertThat(source).as("the Javadoc of %s", spec.name()).containsPattern(TYPE_COMMENT);
+                    put(rows, spec.code(), spec.name(), "");
                 }
             }
         }
-        new ManualTable("protocol-extensions.md", "| Code | Request | Purpose |").check(rows.values());
-    }
-
-    /** The rest of the sentence after "NAME (code):" in the type's Javadoc, or else its first sentence. */
-    private static String purpose(String source, RequestSpec<?> spec) {
-        Matcher comment = TYPE_COMMENT.matcher(source);
-        String text = comment.find() ? markdown(comment.group(1)) : "";
-        return text.replaceFirst("^.*?\\(" + spec.code() + "\\)[^:.]*: ", "").replaceFirst("\\. .*", ".");
+        new ManualTable("protocol-extensions.md", "| Code | Request |").check(rows.values());
     }
 
     private static List<RequestSpec<?>> specs(Path file) throws ReflectiveOperationException {
@@ -99,7 +93,11 @@ class CodeTablesTest {
     private static void add(Map<Integer, String> rows, int code, String name, String text) {
         assertThat(text).as("the Javadoc of %s", name).isNotEmpty();
         String sentence = text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
-        assertThat(rows.put(code, "| " + code + " | `" + name + "` | " + sentence + " |"))
+        put(rows, code, name, " " + sentence + " |");
+    }
+
+    private static void put(Map<Integer, String> rows, int code, String name, String furtherCells) {
+        assertThat(rows.put(code, "| " + code + " | `" + name + "` |" + furtherCells))
                 .as("another use of the code of %s", name)
                 .isNull();
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ConflictTableTest {
     @Test
     void conflictsAreDocumented() throws IOException {
-        new ManualTable("delivery.md", "## Options that do not combine")
+        new ManualTable("consumer-groups.md", "## Options that do not combine")
                 .check(Conflict.ALL.stream()
                         .map(row -> "| %s | %s | %s | %s |"
                                 .formatted(

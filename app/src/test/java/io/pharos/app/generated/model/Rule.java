@@ -22,7 +22,7 @@ public enum Rule {
     POP("A pop delivers what the group is owed, with its retry count.", "applications/pop.md"),
     HANDOVER("A group reads a queue by pull or by pop, never by both at once.", "applications/pop.md"),
     KEY_TURNS("Only the first unfinished messages of a key are delivered.", "applications/keys.md"),
-    RUNS("A run is no longer than its consumer accepts, and is acknowledged in order.", "reference/delivery.md"),
+    RUNS("A run is no longer than its consumer accepts, and is acknowledged in order.", "reference/keys.md"),
     CARRIED_ACKS("A pop confirms its acknowledgements if all are valid.", "reference/protocol-extensions.md"),
     ORDER("A key's messages are processed in the order of their sends, wherever the key moves.", "operations/order.md"),
     BROADCAST("Each client receives every message that is stored after it has subscribed.", "applications/keys.md"),
@@ -43,7 +43,9 @@ public enum Rule {
     LOOKUP("A search finds the messages that the topic has, and no others.", "start/cli.md"),
     PRIORITY("A pop is filled from the highest priority down.", "applications/priorities.md"),
     LANES("Each message goes to exactly one of a base group and its lanes.", "applications/lanes.md"),
-    OWED("A change of a group is refused, or keeps every message that the group is owed.", "reference/delivery.md"),
+    OWED(
+            "A change of a group is refused, or keeps every message that the group is owed.",
+            "reference/consumer-groups.md"),
     FILTER("A filter selects exactly the messages that match it.", "applications/filters.md"),
     TRACE("A trace shows the stored messages, and where each is for a group.", "applications/tracing.md"),
     LITE(

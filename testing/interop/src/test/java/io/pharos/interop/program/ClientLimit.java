@@ -11,7 +11,7 @@ import io.pharos.interop.program.Step.Start;
 import io.pharos.interop.program.Step.Stop;
 
 /**
- * The skips that the model excuses, because no broker can avoid them. {@code docs/reference/delivery.md} lists them, and
+ * The skips that the model excuses, because no broker can avoid them. {@code docs/reference/consumer-groups.md} lists them, and
  * {@link ClientLimitsTest} shows each on Apache RocketMQ.
  */
 enum ClientLimit {
