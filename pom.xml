@@ -79,6 +79,7 @@
     <aircompressor.version>2.0.3</aircompressor.version>
     <amqp-client.version>5.38.0</amqp-client.version>
     <jedis.version>6.2.0</jedis.version>
+    <jnats.version>2.25.1</jnats.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -355,6 +356,11 @@
         <groupId>com.rabbitmq</groupId>
         <artifactId>amqp-client</artifactId>
         <version>${amqp-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.nats</groupId>
+        <artifactId>jnats</artifactId>
+        <version>${jnats.version}</version>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>

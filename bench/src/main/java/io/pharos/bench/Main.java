@@ -21,6 +21,7 @@ import io.pharos.bench.queue.KeysBenchmark;
 import io.pharos.bench.queue.QueueBenchmark;
 import io.pharos.bench.replication.ReplicationBenchmark;
 import io.pharos.bench.spring.SpringBenchmark;
+import io.pharos.bench.steady.SteadyBenchmark;
 import io.pharos.bench.tier.TierBenchmark;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Command;
         name = "bench/run",
         mixinStandardHelpOptions = true,
         subcommands = {
+            SteadyBenchmark.class,
             QueueBenchmark.class,
             KeysBenchmark.class,
             MoveBenchmark.class,

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The cost of many lite topics, over remoting. */
-final class LiteWorkloads {
+public final class LiteWorkloads {
     static final String TOPIC = "Lite";
     static final String GROUP = "lite";
 
@@ -60,13 +60,15 @@ final class LiteWorkloads {
         return new UUID(number * 0x9E3779B97F4A7C15L, number).toString();
     }
 
+    public static Request createTopic() {
+        return new CreateTopic(
+                new TopicConfig(TOPIC, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", Map.of("+message.type", "LITE")),
+                "TBW102",
+                null);
+    }
+
     void create(boolean wildcard) {
-        call.apply(new CreateTopic(
-                        new TopicConfig(
-                                TOPIC, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", Map.of("+message.type", "LITE")),
-                        "TBW102",
-                        null))
-                .join();
+        call.apply(createTopic()).join();
         String json = """
                 {"groupName": "%s", "attributes": {"+lite.bind.topic": "%s"%s}}""".formatted(GROUP, TOPIC, wildcard ? ", \"+lite.sub.wildcard\": \"true\"" : "");
         call.apply(new CreateGroup(GroupConfig.decode(StandardCharsets.UTF_8.encode(json))))
@@ -137,8 +139,13 @@ final class LiteWorkloads {
     }
 
     private CompletableFuture<Command> send(int number) {
+        return call.apply(sendRequest(number));
+    }
+
+    /** A message to the lite topic with a number. */
+    public static Request sendRequest(int number) {
         String properties = MessageProperties.format(Map.of(LiteTopics.PROPERTY, name(number)));
-        return call.apply(new SendMessage(
+        return new SendMessage(
                 SendMessage.Form.SHORT,
                 "bench",
                 TOPIC,
@@ -153,6 +160,6 @@ final class LiteWorkloads {
                 false,
                 null,
                 false,
-                ByteBuffer.allocate(BODY_BYTES)));
+                ByteBuffer.allocate(BODY_BYTES));
     }
 }

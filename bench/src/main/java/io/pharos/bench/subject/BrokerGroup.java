@@ -124,8 +124,12 @@ public final class BrokerGroup implements Closeable {
     }
 
     public static TopicConfig topic(String name) {
+        return topic(name, QUEUES);
+    }
+
+    static TopicConfig topic(String name, int queues) {
         return new TopicConfig(
-                name, QUEUES, QUEUES, Permission.READ | Permission.WRITE, 0, false, "SINGLE_TAG", new TreeMap<>());
+                name, queues, queues, Permission.READ | Permission.WRITE, 0, false, "SINGLE_TAG", new TreeMap<>());
     }
 
     @Override

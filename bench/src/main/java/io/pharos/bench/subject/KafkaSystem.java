@@ -138,9 +138,13 @@ public final class KafkaSystem implements MessagingSystem {
 
     @Override
     public void createTopics(List<String> topics) throws IOException {
+        createTopics(topics, QUEUES);
+    }
+
+    public void createTopics(List<String> topics, int partitions) throws IOException {
         try (Admin admin = Admin.create(settings(address, Map.of()))) {
             admin.createTopics(topics.stream()
-                            .map(topic -> new NewTopic(topic, QUEUES, (short) nodes.size()))
+                            .map(topic -> new NewTopic(topic, partitions, (short) nodes.size()))
                             .toList())
                     .all()
                     .toCompletionStage()
@@ -149,7 +153,8 @@ public final class KafkaSystem implements MessagingSystem {
             // The response precedes the creation of the partitions' logs, which this request waits for.
             Machine.pause(Duration.ofSeconds(1));
             admin.listOffsets(topics.stream()
-                            .flatMap(topic -> IntStream.range(0, QUEUES).mapToObj(id -> new TopicPartition(topic, id)))
+                            .flatMap(topic ->
+                                    IntStream.range(0, partitions).mapToObj(id -> new TopicPartition(topic, id)))
                             .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest())))
                     .all()
                     .toCompletionStage()
@@ -160,7 +165,7 @@ public final class KafkaSystem implements MessagingSystem {
 
     @Override
     public Sender sender(List<String> topics, List<String> keys) {
-        return sender(topics, keys, Map.of());
+        return sender(address, topics, keys, Map.of());
     }
 
     @Override
@@ -169,10 +174,10 @@ public final class KafkaSystem implements MessagingSystem {
     }
 
     public Sender sender(String topic, Map<String, Object> overrides) {
-        return sender(List.of(topic), List.of(), overrides);
+        return sender(address, List.of(topic), List.of(), overrides);
     }
 
-    private Sender sender(List<String> topics, List<String> keys, Map<String, Object> overrides) {
+    public static Sender sender(String address, List<String> topics, List<String> keys, Map<String, Object> overrides) {
         KafkaProducer<String, byte[]> producer =
                 new KafkaProducer<>(settings(address, overrides), new StringSerializer(), new ByteArraySerializer());
         topics.forEach(producer::partitionsFor);
@@ -195,6 +200,10 @@ public final class KafkaSystem implements MessagingSystem {
 
     @Override
     public Receiver receiver(String topic, String group) {
+        return receiver(address, topic, group);
+    }
+
+    public static Receiver receiver(String address, String topic, String group) {
         KafkaConsumer<byte[], byte[]> consumer =
                 consumer(address, Map.of("group.id", group, "auto.offset.reset", "earliest"));
         consumer.subscribe(List.of(topic));

@@ -34,20 +34,25 @@ public final class PharosSystem implements MessagingSystem {
     private final List<Server> slaves = new ArrayList<>();
     private Server broker;
     private final PharosClient client;
-    private final Path launcher;
+    private final Server.Launcher launcher;
 
     public PharosSystem(Path launcher) throws IOException {
         this(launcher, Map.of());
     }
 
     public PharosSystem(Path launcher, Map<String, String> brokerSettings) throws IOException {
-        this.launcher = launcher;
-        Server.Launcher start = new Server.Launcher(List.of(), Path.of(""), launcher);
-        nameServer = Server.start(Server.Kind.PHAROS, start);
-        Map<String, String> settings = new HashMap<>(brokerSettings);
-        settings.putAll(Map.of("bindAddress", "127.0.0.1", "metricsPort", "0", "namesrvAddr", address()));
+        this(launcher, brokerSettings, List.of());
+    }
+
+    public PharosSystem(Path launcher, Map<String, String> brokerSettings, List<String> brokerJvmOptions)
+            throws IOException {
+        this.launcher = new Server.Launcher(brokerJvmOptions, Path.of(""), launcher);
+        nameServer = Server.start(Server.Kind.PHAROS, new Server.Launcher(List.of(), Path.of(""), launcher));
+        Map<String, String> settings =
+                new HashMap<>(Map.of("bindAddress", "127.0.0.1", "metricsPort", "0", "namesrvAddr", address()));
+        settings.putAll(brokerSettings);
         plan = Server.Plan.fresh(Server.Role.BROKER, settings);
-        broker = Server.start(Server.Kind.PHAROS, start, plan, Server.StartupProbe.ANY);
+        broker = Server.start(Server.Kind.PHAROS, this.launcher, plan, Server.StartupProbe.ANY);
         client = PharosClient.connect(address());
         client.queues("TBW102");
     }
@@ -93,11 +98,7 @@ public final class PharosSystem implements MessagingSystem {
     public void restartBroker(Map<String, String> settings) throws IOException {
         plan.settings().putAll(settings);
         broker.kill();
-        broker = Server.start(
-                Server.Kind.PHAROS,
-                new Server.Launcher(List.of(), Path.of(""), launcher),
-                plan,
-                Server.StartupProbe.ANY);
+        broker = Server.start(Server.Kind.PHAROS, launcher, plan, Server.StartupProbe.ANY);
     }
 
     @Override
@@ -119,9 +120,14 @@ public final class PharosSystem implements MessagingSystem {
 
     @Override
     public void createTopics(List<String> topics) throws IOException {
+        createTopics(topics, QUEUES);
+    }
+
+    public void createTopics(List<String> topics, int queues) throws IOException {
         try (BlockingConnection admin = new BlockingConnection(broker.port())) {
-            admin.callChecked(
-                    new CreateTopics(topics.stream().map(BrokerGroup::topic).toList()));
+            admin.callChecked(new CreateTopics(topics.stream()
+                    .map(topic -> BrokerGroup.topic(topic, queues))
+                    .toList()));
         }
         topics.forEach(client::queues);
     }
@@ -146,7 +152,7 @@ public final class PharosSystem implements MessagingSystem {
         return sender(client.producer().start(), List.of(topic), List.of());
     }
 
-    private static Sender sender(Producer producer, List<String> topics, List<String> keys) {
+    public static Sender sender(Producer producer, List<String> topics, List<String> keys) {
         Rotation<String> nextTopic = new Rotation<>(topics);
         Rotation<String> nextKey = new Rotation<>(keys);
         return new Sender() {
