@@ -72,8 +72,8 @@ final class StandaloneCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description =
-                    "A setting that wins over the file; nameserver.KEY is for the name server only. May be repeated.")
+            description = "A setting that wins over the file, such as httpServerPort=8082 or grpcServerPort=8081;"
+                    + " nameserver.KEY is for the name server only. May be repeated.")
     private Map<String, String> settings = new HashMap<>();
 
     @Option(

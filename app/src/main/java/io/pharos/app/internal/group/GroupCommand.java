@@ -235,7 +235,8 @@ public final class GroupCommand extends CommandGroup {
         @Option(
                 names = "--attribute",
                 paramLabel = "KEY=VALUE",
-                description = "For example priority.factor=80. Repeatable.")
+                description =
+                        "For example key.max.inflight=1, with which consumers that pop get each key in order. Repeatable.")
         Map<String, String> attributes = new TreeMap<>();
 
         @Mixin
