@@ -59,6 +59,8 @@ class FailuresGuideTest {
             Messages.send(broker, "Orders", "order-7", "UNIQ_KEY=order-7");
 
             cluster.ok(arguments(GUIDE.blocks("Set the policy", "sh").get(0)));
+            String alert = GUIDE.blocks("Alert on dead letters", "sh").get(0);
+            cluster.ok(arguments(alert.lines().findFirst().orElseThrow()));
             Process application = startListener(cluster);
             try {
                 for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
@@ -74,6 +76,10 @@ class FailuresGuideTest {
             } finally {
                 application.destroyForcibly().onExit().join();
             }
+
+            assertThat(cluster.ok("consume %DLQ%billing --group pager --count 1"))
+                    .contains("order-7");
+            assertThat(cluster.ok("dlq list billing")).contains("order-7");
 
             cluster.ok("group update billing " + GUIDE.span("--max-retries"));
             assertThat(RetryPolicy.of(broker.groups().get("billing"))).isEqualTo(RetryPolicy.DEFAULT);
