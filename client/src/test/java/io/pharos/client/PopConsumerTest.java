@@ -76,6 +76,35 @@ class PopConsumerTest extends ClusterFixture {
     }
 
     @Test
+    void ackAndReceiveUnblocksAnOrderedQueue() {
+        send(cluster.topic("NextInOrder", 1), 0, 2);
+        PopConsumer consumer = client.consumer("next").subscribe("NextInOrder").startPoppingInOrder();
+        List<PoppedMessage> first = consumer.receive(1, TIMEOUT, TIMEOUT);
+
+        assertThat(texts(consumer.ackAndReceive(first, 1, TIMEOUT, Duration.ZERO)))
+                .containsExactly("1");
+    }
+
+    @Test
+    void ackAndReceiveGivesNewMessagesBackIfAReceiptIsStale() {
+        send(cluster.topic("Stale", 1), 0, 4);
+        PopConsumer consumer = client.consumer("stale").subscribe("Stale").startPopping();
+        Duration hour = Duration.ofHours(1);
+        List<PoppedMessage> held = consumer.receive(2, hour, TIMEOUT);
+        consumer.changeInvisibleTime(held.get(1), Duration.ZERO);
+        assertThat(texts(consumer.receive(1, hour, TIMEOUT))).containsExactly("1");
+
+        assertThatThrownBy(() -> consumer.ackAndReceive(held, 2, hour, TIMEOUT))
+                .isInstanceOf(BrokerException.class)
+                .hasMessageContaining("delivered again");
+
+        List<PoppedMessage> returned = receive(consumer, 2);
+        assertThat(texts(returned)).containsExactlyInAnyOrder("2", "3");
+        assertThat(returned).allMatch(popped -> popped.message().retries() == 0);
+        await().until(() -> cluster.offset("stale", "Stale") == 1);
+    }
+
+    @Test
     void latestStartsAtTheMessagesAfterTheGroupsFirstStart() {
         send(cluster.topic("Latest", 2), 0, 3);
         ConsumerBuilder builder = client.consumer("latest").subscribe("Latest").startFrom(StartPosition.LATEST);

@@ -176,6 +176,27 @@ class PopPrefetchTest extends ClusterFixture {
         assertThat(inFlight()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ackAndReceiveCarriesTheAcknowledgments(boolean hasKeys) {
+        if (hasKeys) {
+            orderByKey();
+        }
+        send(topic, 0, 40);
+        List<String> texts = new ArrayList<>();
+        try (PopConsumer consumer = builder().startPopping()) {
+            List<PoppedMessage> held = consumer.ackAndReceive(List.of(), 1, INVISIBLE, Duration.ZERO);
+            while (!held.isEmpty()) {
+                held.forEach(message -> texts.add(message.message().text()));
+                held = consumer.ackAndReceive(held, 4, INVISIBLE, Duration.ZERO);
+            }
+            assertThat(inFlight()).isZero();
+        }
+
+        assertThat(texts).isEqualTo(numbers(0, 40));
+        assertThat(requests).anyMatch(CarriedAcks.class::isInstance);
+    }
+
     private void stop(PushConsumer consumer) {
         consumer.pause();
         closeListener();

@@ -41,10 +41,7 @@ final class PopAcks {
 
     /** {@code mayWait} is false if the caller is known to wait for the result. */
     CompletableFuture<Void> add(String address, PoppedMessage message, boolean mayWait) {
-        AckBatcher batcher = byAddress.get(address);
-        if (batcher == null) {
-            batcher = byAddress.computeIfAbsent(address, same -> new AckBatcher(client, rpc, group, address));
-        }
+        AckBatcher batcher = batcherOf(address);
         if (!mayWait) {
             return batcher.add(message.wireTopic(), message.receipt());
         }
@@ -55,6 +52,22 @@ final class PopAcks {
         lastThread = caller;
         lastResult = result;
         return result;
+    }
+
+    /** The acknowledgment waits for {@link #pop} or {@link #flush}, for at most a few milliseconds. */
+    CompletableFuture<Void> addForNextPop(String address, PoppedMessage message) {
+        return batcherOf(address).addForNextPop(message.wireTopic(), message.receipt());
+    }
+
+    private AckBatcher batcherOf(String address) {
+        AckBatcher batcher = byAddress.get(address);
+        return batcher != null
+                ? batcher
+                : byAddress.computeIfAbsent(address, same -> new AckBatcher(client, rpc, group, address));
+    }
+
+    void flush() {
+        byAddress.values().forEach(AckBatcher::flush);
     }
 
     /** Sends a pop of a topic, and the acknowledgments that have waited for one. */

@@ -19,7 +19,6 @@ import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.CheckClientConfig;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PopCodes;
-import io.pharos.protocol.broker.PopLiteMessage;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.broker.PopReceipt;
@@ -29,12 +28,9 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.keys.KeyRuns;
-import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.internal.network.Networks;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.roster.KeyLayout;
-import io.pharos.protocol.message.MessageRecord;
-import io.pharos.protocol.message.Records;
 import io.pharos.remoting.RequestTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +46,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -308,14 +303,53 @@ public final class PopConsumer implements AutoCloseable {
         return acknowledge(message, true);
     }
 
+    /**
+     * Acknowledges some messages and receives the next, as {@link #ack} and {@link #receive}, in one round trip to a Pharos
+     * broker. If it throws, the caller holds no new message, and the acknowledgments that were valid may have been stored.
+     *
+     * @param done may be empty
+     */
+    public List<PoppedMessage> ackAndReceive(
+            List<PoppedMessage> done, int maxMessages, Duration invisibleTime, Duration wait) {
+        List<CompletableFuture<Void>> results = new ArrayList<>(done.size());
+        List<PoppedMessage> next = List.of();
+        try {
+            for (PoppedMessage message : done) {
+                results.add(
+                        message.allowsBatchAck()
+                                ? acks.addForNextPop(masterOf(message), message)
+                                : acknowledge(message, false));
+            }
+            // If an acknowledgment fails, the new messages go back. Other brokers would count that as a retry.
+            if (!done.isEmpty() && allowsPrefetch()) {
+                next = receive(maxMessages, invisibleTime, Duration.ZERO, false, KeyRuns.IF_GROUP_ALLOWS);
+            }
+        } finally {
+            acks.flush();
+        }
+        try {
+            Futures.join(Futures.all(results));
+        } catch (PharosException failure) {
+            giveBack(next);
+            throw failure;
+        }
+        return next.isEmpty() ? receive(maxMessages, invisibleTime, wait, false, KeyRuns.IF_GROUP_ALLOWS) : next;
+    }
+
+    /** The last goes first, because the next delivery of a key's first message ends the receipts of the others. */
+    private void giveBack(List<PoppedMessage> messages) {
+        for (int i = messages.size() - 1; i >= 0; i--) {
+            var unused = CompletableFuture.completedFuture(messages.get(i))
+                    .thenCompose(message -> change(message, Duration.ZERO, true, ExtFields.EMPTY));
+        }
+    }
+
     /** With {@code mayWait}, the next pop may carry it. */
     CompletableFuture<Void> acknowledge(PoppedMessage message, boolean mayWait) {
         if (!message.allowsBatchAck()) {
             return track(call(message, deliveryOf(message)).thenAccept(response -> {}));
         }
-        checkOpen();
-        String address = masterOf(message.wireTopic(), message.receipt().brokerName());
-        return acks.add(address, message, mayWait);
+        return acks.add(masterOf(message), message, mayWait);
     }
 
     /**
@@ -419,62 +453,27 @@ public final class PopConsumer implements AutoCloseable {
         if (response.code() == PopCodes.POLLING_TIMEOUT) {
             return List.of();
         }
-        PopMessage.Answer answer =
-                PopMessage.Answer.from(Rpc.checked(address, response).ext());
         String broker = source.brokerName();
+        String topic = context.namespace().unwrap(source.topic());
+        PopResponse popped = PopResponse.decode(
+                Rpc.checked(address, response),
+                topic,
+                broker,
+                subscription,
+                liteClientId == null ? null : settings.group());
         boolean unusedChange =
                 BulkPop.isServed(response.ext()) ? plainBrokers.remove(broker) : plainBrokers.add(broker);
-        String topic = context.namespace().unwrap(source.topic());
-        List<PoppedMessage> messages = messagesOf(response, answer, source, subscription);
+        for (PoppedMessage unwanted : popped.unwanted()) {
+            CompletableFuture<Void> unused = acknowledge(unwanted, false);
+        }
+        if (popped.hasPackedBatch()) {
+            packedTopic = topic;
+            requireNoPackedBatch();
+        }
+        List<PoppedMessage> messages = popped.wanted();
         context.metrics().received(settings.group(), topic, messages.size());
         observer.received(
                 settings.group(), messages.stream().map(PoppedMessage::message).toList());
-        return messages;
-    }
-
-    /** It acknowledges those whose tag only has the hash of a wanted one. */
-    private List<PoppedMessage> messagesOf(
-            Command response, PopMessage.Answer answer, MessageQueue source, Subscription subscription) {
-        String broker = source.brokerName();
-        boolean isBulk = BulkPop.isServed(response.ext());
-        String topic = context.namespace().unwrap(source.topic());
-        List<PoppedMessage> messages = new ArrayList<>();
-        List<PoppedMessage> unwanted = new ArrayList<>(0);
-        IntPredicate isLastAttempt = BulkPop.lastAttempts(response.ext());
-        for (MessageRecord record : Records.of(response.body())) {
-            if (InnerBatch.isBatch(record.sysFlag())) {
-                packedTopic = topic;
-                requireNoPackedBatch();
-            }
-            PopReceipt receipt;
-            if (liteClientId != null) {
-                receipt = PopLiteMessage.Answer.from(response.ext())
-                        .ack(settings.group(), record, broker)
-                        .receipt();
-            } else {
-                receipt = isBulk ? BulkPop.receipt(answer, record, broker) : answer.receipt(record, broker);
-            }
-            MessageQueue queue = new MessageQueue(topic, broker, record.queueId());
-            PoppedMessage popped = new PoppedMessage(
-                    new PulledMessage(record, topic, queue, 0),
-                    source.topic(),
-                    receipt,
-                    isBulk,
-                    isLastAttempt.test(messages.size()));
-            messages.add(popped);
-            if (!PullResult.matches(record, subscription.tags())) {
-                unwanted.add(popped);
-                CompletableFuture<Void> unused = acknowledge(popped, false);
-            }
-        }
-        for (List<Integer> positions : KeyRuns.decode(response.ext())) {
-            List<PoppedMessage> run = positions.stream()
-                    .map(messages::get)
-                    .filter(popped -> !unwanted.contains(popped))
-                    .toList();
-            run.forEach(popped -> popped.setRun(run));
-        }
-        messages.removeAll(unwanted);
         return messages;
     }
 
@@ -568,11 +567,15 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     CompletableFuture<Command> call(PoppedMessage message, Request request) {
+        return rpc.callChecked(masterOf(message), request, context.requestTimeout())
+                .exceptionally(failure -> {
+                    throw Futures.typed(failure);
+                });
+    }
+
+    private String masterOf(PoppedMessage message) {
         checkOpen();
-        String address = masterOf(message.wireTopic(), message.receipt().brokerName());
-        return rpc.callChecked(address, request, context.requestTimeout()).exceptionally(failure -> {
-            throw Futures.typed(failure);
-        });
+        return masterOf(message.wireTopic(), message.receipt().brokerName());
     }
 
     private String masterOf(String topic, String brokerName) {

@@ -36,6 +36,7 @@ import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -176,6 +177,19 @@ class ClientCompatibilityTest {
         });
 
         assertThat(seen).containsExactlyInAnyOrderElementsOf(numbers(70));
+
+        // An ordered queue delivers its next messages only after the acknowledgment of the previous ones.
+        PopConsumer ordered = client.consumer("pop-next").subscribe(topic).startPoppingInOrder();
+        List<PoppedMessage> held = new ArrayList<>();
+        List<String> texts = new ArrayList<>();
+        await().until(() -> {
+            List<PoppedMessage> next = ordered.ackAndReceive(held, 32, Duration.ofMinutes(10), Duration.ofSeconds(1));
+            held.clear();
+            held.addAll(next);
+            next.forEach(popped -> texts.add(popped.message().text()));
+            return texts.size() >= 70;
+        });
+        assertThat(texts).containsExactlyInAnyOrderElementsOf(numbers(70));
     }
 
     @Test
