@@ -63,7 +63,7 @@ final class CatalogExchange {
     private Set<Key> closed = Set.of();
 
     private volatile ExchangeState state;
-    private volatile Standing standing = Standing.CURRENT;
+    private volatile CatalogStatus status = CatalogStatus.CURRENT;
     private volatile Pending pending = new Pending(List.of(), List.of(), false);
     private volatile long[] noteMillis = {};
     private volatile Set<Key> outdatedUsers = Set.of();
@@ -123,21 +123,21 @@ final class CatalogExchange {
         state = transition.apply(state);
     }
 
-    Standing standing() {
-        return standing;
+    CatalogStatus status() {
+        return status;
     }
 
     ServedNames served() {
         return served;
     }
 
-    boolean isStranger() {
-        return view.isStranger();
+    boolean isForeign() {
+        return view.isForeign();
     }
 
     /** Whether the name servers have last listed no other group, and nothing waits for one. */
     boolean isAlone() {
-        return isAlone && standing.withheld().isEmpty() && !served.isRecording();
+        return isAlone && status.withheld().isEmpty() && !served.isRecording();
     }
 
     /** Whether the last round has left a change of the broker's retention unapplied. */
@@ -186,7 +186,7 @@ final class CatalogExchange {
                 sources.storage().state().isMasterApache(),
                 sources.context().clock().wallMillis());
         backlog.ledByApacheUntil(apache.untilMillis());
-        if (!sources.canExchange() || view.isStranger()) {
+        if (!sources.canExchange() || view.isForeign()) {
             return;
         }
         long beganNanos = sources.nowNanos();
@@ -201,8 +201,8 @@ final class CatalogExchange {
         } else {
             view.lost();
         }
-        if (view.isStranger()) {
-            standing = new Standing(standing.withheld(), Set.of(), List.of(ClusterView.STRANGER), List.of());
+        if (view.isForeign()) {
+            status = new CatalogStatus(status.withheld(), Set.of(), List.of(ClusterView.FOREIGN_STORE), List.of());
             return;
         }
         isAlone = listing.hasAny() && masters.isEmpty() && catalog.latest() == 0;
@@ -259,8 +259,7 @@ final class CatalogExchange {
             advance(ExchangeState::noted);
             matchNotes();
             // The rest of the round may wait for a master that does not respond.
-            standing = standing.withholding(
-                    Stream.concat(doubted(), notes.missing().map(ChangeNotes.Missing::user)));
+            status = status.withholding(Stream.concat(doubted(), notes.missing().map(ChangeNotes.Missing::user)));
         }
         noteMillis = listed.values().stream().mapToLong(Long::longValue).toArray();
         records.load();
@@ -322,7 +321,7 @@ final class CatalogExchange {
         }
         if (!notes.isEmpty() || hasNewContact) {
             // A group that has missed a deletion too may offer the user.
-            standing = standing.withholding(backlog.withheld(false).stream());
+            status = status.withholding(backlog.withheld(false).stream());
         }
         return reached;
     }
@@ -349,7 +348,7 @@ final class CatalogExchange {
         return true;
     }
 
-    /** Brings the witnesses of the served names up to date. */
+    /** Brings the observers of the served names up to date. */
     private void checkServed(ClusterDirectory.Listing listing, Map<String, String> reached, long beganNanos) {
         collectServed();
         List<Entry> removing = backlog.entries().filter(backlog::removes).toList();
@@ -361,7 +360,7 @@ final class CatalogExchange {
                 .map(Entry::key)
                 // Timers also add messages to a topic that is closed.
                 .filter(key -> !closed.contains(key) && tables.hasMessagesFrom(key.name(), previousLogEnd))
-                .forEach(served::servedWithoutWitness);
+                .forEach(served::servedWithoutObserver);
         if (sources.nowNanos() - beganNanos > ExchangeState.MIN_FREEZE.toNanos() && reached.isEmpty()) {
             // The round has failed because this broker was frozen, and has served nobody.
             return;
@@ -483,21 +482,21 @@ final class CatalogExchange {
                 .map(group -> "this broker cannot fetch from " + Quoted.bounded(group) + ": " + peers.reasonFor(group))
                 .findFirst()
                 .orElse(null);
-        Standing.Lacking lacking = new Standing.Lacking(
+        CatalogStatus.Lacking lacking = new CatalogStatus.Lacking(
                 notes.missing(mayApply ? catalog::get : backlog::merged).toList(),
                 doubted().sorted().toList(),
                 state.records() == ExchangeState.Records.BINDING
                         ? records.unsettled().sorted().toList()
                         : List.of(),
                 obstacle);
-        Standing next = Standing.of(backlog, mayApply, lacking, others);
-        if (!next.problems().isEmpty() && standing.problems().isEmpty()) {
+        CatalogStatus next = CatalogStatus.of(backlog, mayApply, lacking, others);
+        if (!next.problems().isEmpty() && status.problems().isEmpty()) {
             LOG.warn(
                     "broker group is behind the cluster changes=[{}] first=[{}]",
                     next.problems().size(),
                     Quoted.boundedReason(next.problems().get(0)));
         }
-        standing = next;
+        status = next;
         lacksDefaultRetention =
                 backlog.has(Backlog.DEFAULT_RETENTION) || doubted().anyMatch(Backlog.DEFAULT_RETENTION::equals);
         closed = next.withheld();

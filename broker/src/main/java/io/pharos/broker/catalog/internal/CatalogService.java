@@ -121,12 +121,12 @@ public final class CatalogService implements StoreIdentity.Listener {
 
     /** Why the group stays behind, with a line for each cause. */
     public List<String> problems() {
-        return exchange.standing().problems();
+        return exchange.status().problems();
     }
 
     /** The missed changes that wait for an operator. */
     public List<GetCatalogStatus.Conflict> conflicts() {
-        return exchange.standing().conflicts();
+        return exchange.status().conflicts();
     }
 
     /** The topics that may have changed in a way that this broker has not applied yet. */
@@ -136,7 +136,7 @@ public final class CatalogService implements StoreIdentity.Listener {
                 && sources.canExchange();
         return mayLackAny || exchange.lacksDefaultRetention()
                 ? sources.topics().all().keySet()
-                : exchange.standing().topicsToKeep();
+                : exchange.status().topicsToKeep();
     }
 
     /** Finds out what has changed, before the port opens. A new store has nothing that it could serve wrongly. */
@@ -152,7 +152,7 @@ public final class CatalogService implements StoreIdentity.Listener {
         exchange.advance(state -> state.started(sources.nowNanos()));
         isStarted = true;
         CompletableFuture<Boolean> first = request(CatalogExchange.Cause.DEMAND);
-        if (sources.isMaster() && !exchange.standing().withheld().isEmpty()) {
+        if (sources.isMaster() && !exchange.status().withheld().isEmpty()) {
             within(first, STARTUP_TIMEOUT).join();
         }
     }
@@ -249,8 +249,8 @@ public final class CatalogService implements StoreIdentity.Listener {
 
     /** Handles FETCH_CATALOG. */
     public Reply fetch(FetchCatalog request) {
-        if (exchange.isStranger()) {
-            return Reply.failed(ResponseCode.SERVICE_NOT_AVAILABLE, ClusterView.STRANGER);
+        if (exchange.isForeign()) {
+            return Reply.failed(ResponseCode.SERVICE_NOT_AVAILABLE, ClusterView.FOREIGN_STORE);
         }
         if (request.follows() && Names.brokerNameProblem(request.from()) == null) {
             members.seen(request.from(), true);
@@ -353,7 +353,7 @@ public final class CatalogService implements StoreIdentity.Listener {
                 String operator =
                         ((AuthorizeChange) request).signed().command().ext().get(Signatures.ACCESS_KEY);
                 requireExchangeAfterFreeze(operator);
-                requireCurrent(exchange.standing().withheld(), descriptor, request, operator);
+                requireCurrent(exchange.status().withheld(), descriptor, request, operator);
                 return handler.get();
             };
         } else if (descriptor.plane() == Plane.BROKER) {
@@ -362,7 +362,7 @@ public final class CatalogService implements StoreIdentity.Listener {
         CatalogKind changed = CatalogKind.changedBy(descriptor.spec()).orElse(null);
         return (request, sender, handler) -> {
             requireExchangeAfterFreeze(sender.credential());
-            Set<Key> withheld = exchange.standing().withheld();
+            Set<Key> withheld = exchange.status().withheld();
             if (!withheld.isEmpty()) {
                 requireCurrent(withheld, descriptor, request, sender.credential());
             }

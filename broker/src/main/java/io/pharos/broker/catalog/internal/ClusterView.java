@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The roster as this broker has last read it, and its own standing there. It gives the name servers the groups that they have lost.
+ * The roster as this broker has last read it, and its own entry there. It gives the name servers the groups that they have lost.
  * Those are only in memory, so that a copied directory tells no other cluster of them. One thread uses it.
  */
 final class ClusterView {
-    static final String STRANGER =
+    static final String FOREIGN_STORE =
             "this store has run under other name servers, and this cluster has had its group at another address,"
                     + " so it counts as a copy; correct namesrvAddr, or to use it here, delete its files "
                     + HomeCluster.FILE + " and " + StoreId.COPY_FILE + ", and restart it";
@@ -35,7 +35,7 @@ final class ClusterView {
     private final Map<String, RosterEntry> remembered = new TreeMap<>();
     private Map<String, RosterEntry> current = Map.of();
     private List<RosterEntry> carried = List.of();
-    private volatile boolean isStranger;
+    private volatile boolean isForeign;
 
     ClusterView(ClusterDirectory directory) {
         this.directory = directory;
@@ -59,9 +59,9 @@ final class ClusterView {
         long id = config.get(ReplicationKeys.CONTROLLER_MODE) ? -1 : config.get(ReplicationKeys.BROKER_ID);
         HomeCluster.Claim claim = new HomeCluster.Claim(place, sources.self(), id, store.id());
         if (!store.isChosen() && home.isCopy(claim, current.values(), hasRival)) {
-            isStranger = true;
+            isForeign = true;
             store.claimCopy();
-            LOG.error("store belongs to another cluster last=[{}] reason=[{}]", home.last(), STRANGER);
+            LOG.error("store belongs to another cluster last=[{}] reason=[{}]", home.last(), FOREIGN_STORE);
             return;
         } else if (home.hasMovedTo(place)) {
             remembered.clear();
@@ -93,8 +93,8 @@ final class ClusterView {
     }
 
     /** Whether this store takes no part in this cluster for the rest of the run. Thread-safe. */
-    boolean isStranger() {
-        return isStranger;
+    boolean isForeign() {
+        return isForeign;
     }
 
     /** By name; empty without a name server, and with those of Apache RocketMQ. */

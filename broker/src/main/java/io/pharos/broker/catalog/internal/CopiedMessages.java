@@ -39,7 +39,7 @@ final class CopiedMessages {
         boolean isMaster = sources.isMaster();
         // What a master adds by itself, such as due timers, is no use by a client.
         if (end > checkedEnd && !wasMaster && !isMaster) {
-            removed.stream().filter(this::hasNewMessages).forEach(served::servedWithoutWitness);
+            removed.stream().filter(this::hasNewMessages).forEach(served::servedWithoutObserver);
             if (served.isRecording()) {
                 sources.topics().all().keySet().stream()
                         .filter(topic -> tables.hasMessagesFrom(topic, checkedEnd))

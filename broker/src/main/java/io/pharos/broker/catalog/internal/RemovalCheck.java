@@ -13,23 +13,23 @@ record RemovalCheck(String self, ServedNames served, ChangeNotes notes) {
     boolean wasServedSince(Entry entry, String field) {
         Key key = entry.key();
         long stamp = entry.stampOf(field);
-        if (served.wasServed(key, witnesses -> hasWitness(entry, field, witnesses))) {
+        if (served.wasServed(key, observers -> hasObserver(entry, field, observers))) {
             // The next master must wait too.
             notes.markReopened(key, stamp);
         }
         return notes.wasReopened(key, stamp);
     }
 
-    /** Pharos 1.3 has not recorded which groups ran, so each must be a witness. */
-    private boolean hasWitness(Entry entry, String field, Set<String> witnesses) {
+    /** Pharos 1.3 has not recorded which groups ran, so each must be an observer. */
+    private boolean hasObserver(Entry entry, String field, Set<String> observers) {
         List<String> running = ChangeTag.marked(ChangeTag.RUNNING, entry.groupsIn(field));
         List<String> others = entry.groupsIn(field).stream()
                 .filter(group -> !group.equals(self))
                 .toList();
-        return (witnesses.contains(ServedNames.NAME_SERVERS) && notes.isNoted(entry.key(), entry.stampOf(field)))
+        return (observers.contains(ServedNames.NAME_SERVERS) && notes.isNoted(entry.key(), entry.stampOf(field)))
                 || (running.isEmpty()
-                        ? !others.isEmpty() && witnesses.containsAll(others)
-                        : !Collections.disjoint(witnesses, running));
+                        ? !others.isEmpty() && observers.containsAll(others)
+                        : !Collections.disjoint(observers, running));
     }
 
     /** Whether the command that has deleted a topic found this group running, and was killed or has failed before it came here. */

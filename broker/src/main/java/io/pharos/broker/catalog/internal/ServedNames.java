@@ -12,14 +12,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The topics and consumer groups that this replica has served while it could have missed their deletion. Each has its witnesses: the
+ * The topics and consumer groups that this replica has served while it could have missed their deletion. Each has its observers: the
  * servers that knew of no deletion whenever it was served. A deletion that one of them has recorded is therefore later than that use.
  * Thread-safe; only {@link #isRecording} and {@link #served} do not block.
  */
 final class ServedNames {
     static final String FILE = "served-names";
 
-    /** The witness that stands for all name servers. The others are broker groups. */
+    /** The observer that stands for all name servers. The others are broker groups. */
     static final String NAME_SERVERS = "";
 
     /** Stands for every name beyond {@link #MAX_NAMES}. */
@@ -29,20 +29,20 @@ final class ServedNames {
 
     private final LocalFile<Stored> file;
     private final Set<Key> recent = ConcurrentHashMap.newKeySet();
-    private final Map<Key, Set<String>> witnesses = new TreeMap<>();
+    private final Map<Key, Set<String>> observers = new TreeMap<>();
     private Set<String> contacts = Set.of();
     private volatile boolean isRecording;
 
-    /** The file's content. */
     record Stored(List<Name> names) {}
 
+    /** {@code witnesses} is the stored key of its observers. */
     record Name(CatalogKind kind, String name, List<String> witnesses) {}
 
     ServedNames(Path directory) {
         file = new LocalFile<>(directory, FILE, Stored.class, new Stored(List.of()));
         file.stored()
                 .names
-                .forEach(name -> witnesses.put(new Key(name.kind, name.name), new HashSet<>(name.witnesses)));
+                .forEach(name -> observers.put(new Key(name.kind, name.name), new HashSet<>(name.witnesses)));
     }
 
     /** Whether the last round has lacked a member or the name servers. */
@@ -56,14 +56,14 @@ final class ServedNames {
         }
     }
 
-    /** Stores what was served since the last call. The name servers are no witness for a name that they have a note of. */
+    /** Stores what was served since the last call. The name servers are no observer for a name that they have a note of. */
     synchronized void collect(Predicate<Key> exists, Set<Key> noted) {
         for (Key key : List.copyOf(recent)) {
             recent.remove(key);
             if (key.equals(ANY) || exists.test(key)) {
-                Key listed = witnesses.size() < MAX_NAMES || witnesses.containsKey(key) ? key : ANY;
+                Key listed = observers.size() < MAX_NAMES || observers.containsKey(key) ? key : ANY;
                 Set<String> present = contactsFor(listed, noted);
-                witnesses.computeIfAbsent(listed, first -> present).retainAll(present);
+                observers.computeIfAbsent(listed, first -> present).retainAll(present);
             }
         }
         save();
@@ -82,12 +82,12 @@ final class ServedNames {
     }
 
     /** A name may have got messages after its deletion, whoever has recorded that. */
-    synchronized void servedWithoutWitness(Key key) {
-        witnesses.put(key, new HashSet<>());
+    synchronized void servedWithoutObserver(Key key) {
+        observers.put(key, new HashSet<>());
     }
 
     /**
-     * Takes the result of a round. A server that knows of no deletion now becomes a witness for all earlier use.
+     * Takes the result of a round. A server that knows of no deletion now becomes an observer for all earlier use.
      *
      * @param reached the servers whose changes and notes this replica has fetched
      * @param areAll whether no other server can know of a deletion
@@ -96,8 +96,8 @@ final class ServedNames {
     synchronized void compared(Set<String> reached, boolean areAll, Set<Key> noted, Set<Key> removed) {
         contacts = Set.copyOf(reached);
         isRecording = !areAll;
-        witnesses.keySet().removeIf(key -> areAll && !isIn(key, noted) && !isIn(key, removed));
-        witnesses.forEach((key, known) -> known.addAll(isIn(key, removed) ? Set.of() : contactsFor(key, noted)));
+        observers.keySet().removeIf(key -> areAll && !isIn(key, noted) && !isIn(key, removed));
+        observers.forEach((key, known) -> known.addAll(isIn(key, removed) ? Set.of() : contactsFor(key, noted)));
         save();
     }
 
@@ -106,15 +106,15 @@ final class ServedNames {
         return contacts;
     }
 
-    /** Whether a name was served without a witness of its deletion. */
-    synchronized boolean wasServed(Key key, Predicate<Set<String>> hasWitness) {
+    /** Whether a name was served without an observer of its deletion. */
+    synchronized boolean wasServed(Key key, Predicate<Set<String>> hasObserver) {
         return Stream.of(key, ANY)
-                .flatMap(each -> Stream.ofNullable(witnesses.get(each)))
-                .anyMatch(hasWitness.negate());
+                .flatMap(each -> Stream.ofNullable(observers.get(each)))
+                .anyMatch(hasObserver.negate());
     }
 
     private void save() {
-        file.store(new Stored(witnesses.entrySet().stream()
+        file.store(new Stored(observers.entrySet().stream()
                 .map(name -> new Name(
                         name.getKey().kind(),
                         name.getKey().name(),

@@ -37,18 +37,18 @@ class LocalFilesTest {
     void storedNamesLastUntilAllServersHaveResponded() throws IOException {
         install(ServedNames.FILE);
         ServedNames served = new ServedNames(directory);
-        assertThat(served.wasServed(TOPIC, witnesses -> witnesses.contains("c")))
+        assertThat(served.wasServed(TOPIC, observers -> observers.contains("c")))
                 .isFalse();
-        assertThat(served.wasServed(TOPIC, witnesses -> witnesses.contains("a")))
+        assertThat(served.wasServed(TOPIC, observers -> observers.contains("a")))
                 .isTrue();
 
         served.compared(Set.of("a"), false, Set.of(), Set.of());
-        assertThat(served.wasServed(TOPIC, witnesses -> witnesses.contains("a")))
+        assertThat(served.wasServed(TOPIC, observers -> observers.contains("a")))
                 .isFalse();
-        assertThat(served.wasServed(TOPIC, witnesses -> false)).isTrue();
+        assertThat(served.wasServed(TOPIC, observers -> false)).isTrue();
 
         served.compared(Set.of("a", "c"), true, Set.of(), Set.of());
-        assertThat(new ServedNames(directory).wasServed(TOPIC, witnesses -> false))
+        assertThat(new ServedNames(directory).wasServed(TOPIC, observers -> false))
                 .isFalse();
     }
 
@@ -59,7 +59,7 @@ class LocalFilesTest {
                 .forEach(i -> served.served(new Key(CatalogKind.TOPIC, "t" + i)));
         served.collect(key -> true, Set.of());
 
-        assertThat(new ServedNames(directory).wasServed(TOPIC, witnesses -> false))
+        assertThat(new ServedNames(directory).wasServed(TOPIC, observers -> false))
                 .isTrue();
     }
 

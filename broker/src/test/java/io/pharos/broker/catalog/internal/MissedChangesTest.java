@@ -267,7 +267,7 @@ class MissedChangesTest {
 
     @ParameterizedTest
     @CsvSource({"a, false, false", "c, false, true", "'', true, false", "'', false, true", "c, true, true"})
-    void deletionIsLaterThanTheUseOnlyIfAWitnessHasRecordedIt(String contact, boolean isNoted, boolean waits) {
+    void deletionIsLaterThanTheUseOnlyIfAnObserverHasRecordedIt(String contact, boolean isNoted, boolean waits) {
         assertThat(waitsAfterServing(Set.of(contact), isNoted)).isEqualTo(waits);
 
         ServedNames ofNextMaster = new ServedNames(directory.resolve("slave"));

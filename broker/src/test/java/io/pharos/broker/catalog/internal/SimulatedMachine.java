@@ -53,7 +53,7 @@ final class SimulatedMachine {
 
     void refusedAsCopy() {
         copyFile = name + " " + address;
-        runs = runs.in(StoreRuns.Standing.REFUSED);
+        runs = runs.in(StoreRuns.State.REFUSED);
     }
 
     /** Without {@code remembers}, it claims no more than a broker of Pharos 1.2.0 does after a start. */

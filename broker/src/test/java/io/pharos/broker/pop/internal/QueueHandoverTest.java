@@ -485,10 +485,10 @@ class QueueHandoverTest {
 
     @Test
     void toolsAndBroadcastsNeitherWaitNorHoldUpPops() {
-        Consumer stranger = pulls.connect();
+        Consumer nonMember = pulls.connect();
         Consumer tool = pulls.join(LITE_PULL);
         tool.isLitePull = false;
-        List<Consumer> readers = List.of(stranger, tool, pulls.connect().join(PUSH, "BROADCASTING"));
+        List<Consumer> readers = List.of(nonMember, tool, pulls.connect().join(PUSH, "BROADCASTING"));
         for (long offset = 0; offset < 2; offset++) {
             send("a");
             for (Consumer reader : readers) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param floor runs up to this progress are too old to be listed, or were undone by a restore
  * @param ownName the broker name under which the store had accepted messages before it listed its runs; empty for none
  */
-public record StoreRuns(List<Run> runs, long floor, Standing standing, String ownName) {
+public record StoreRuns(List<Run> runs, long floor, State state, String ownName) {
     public static final StoreRuns NONE = ofOwnName("");
 
     /** The field of the response to a registration with the progress of a run that the accepted store lacks. */
@@ -23,7 +23,7 @@ public record StoreRuns(List<Run> runs, long floor, Standing standing, String ow
     private static final int MAX_RUNS = 32;
 
     /** The names are stored. */
-    public enum Standing {
+    public enum State {
         ORDINARY,
         /** A name server has refused the store as a copy. */
         REFUSED,
@@ -47,7 +47,7 @@ public record StoreRuns(List<Run> runs, long floor, Standing standing, String ow
 
     /** Before the first run. */
     public static StoreRuns ofOwnName(String name) {
-        return new StoreRuns(List.of(), 0, Standing.ORDINARY, name);
+        return new StoreRuns(List.of(), 0, State.ORDINARY, name);
     }
 
     /** 0 for malformed text. */
@@ -64,21 +64,18 @@ public record StoreRuns(List<Run> runs, long floor, Standing standing, String ow
         List<@Nullable Run> runs = Stream.of(lines[0].split(" ", MAX_RUNS))
                 .<@Nullable Run>map(Run::parse)
                 .toList();
-        Standing standing = Stream.of(Standing.values())
+        State state = Stream.of(State.values())
                 .filter(known -> known.name().equals(lines[2]))
                 .findAny()
-                .orElse(Standing.ORDINARY);
+                .orElse(State.ORDINARY);
         return runs.contains(null)
                 ? NONE
                 : new StoreRuns(
-                        runs.stream().map(Objects::requireNonNull).toList(),
-                        parseProgress(lines[1]),
-                        standing,
-                        lines[3]);
+                        runs.stream().map(Objects::requireNonNull).toList(), parseProgress(lines[1]), state, lines[3]);
     }
 
     public String text() {
-        return runs.stream().map(Run::text).collect(Collectors.joining(" ")) + "\n" + floor + "\n" + standing + "\n"
+        return runs.stream().map(Run::text).collect(Collectors.joining(" ")) + "\n" + floor + "\n" + state + "\n"
                 + ownName + "\n";
     }
 
@@ -87,7 +84,7 @@ public record StoreRuns(List<Run> runs, long floor, Standing standing, String ow
     }
 
     public boolean isChosen() {
-        return standing == Standing.CHOSEN;
+        return state == State.CHOSEN;
     }
 
     /** Whether the store has all that a name server has seen of a run. What is unknown counts as had. */
@@ -103,7 +100,7 @@ public record StoreRuns(List<Run> runs, long floor, Standing standing, String ow
         StoreRuns next = runs.size() < MAX_RUNS
                 ? followedBy(runs, id, floor)
                 : followedBy(runs.subList(1, MAX_RUNS), id, Math.max(floor, runs.get(0).progress));
-        return standing == Standing.REFUSED && !hasCopyFile ? next.in(Standing.CHOSEN) : next;
+        return state == State.REFUSED && !hasCopyFile ? next.in(State.CHOSEN) : next;
     }
 
     /** After the log has grown. */
@@ -119,10 +116,10 @@ public record StoreRuns(List<Run> runs, long floor, Standing standing, String ow
     private StoreRuns followedBy(List<Run> earlier, String id, long nextFloor) {
         Run last = latest();
         Run next = new Run(id, Math.max(nextFloor, last == null ? 0 : last.progress) + 1);
-        return new StoreRuns(Stream.concat(earlier.stream(), Stream.of(next)).toList(), nextFloor, standing, ownName);
+        return new StoreRuns(Stream.concat(earlier.stream(), Stream.of(next)).toList(), nextFloor, state, ownName);
     }
 
-    public StoreRuns in(Standing next) {
+    public StoreRuns in(State next) {
         return new StoreRuns(runs, floor, next, ownName);
     }
 
@@ -133,7 +130,7 @@ public record StoreRuns(List<Run> runs, long floor, Standing standing, String ow
      */
     public StoreRuns accepted(String name, long undone) {
         StoreRuns next =
-                new StoreRuns(runs, floor, isChosen() ? Standing.ORDINARY : standing, ownName.equals(name) ? name : "");
+                new StoreRuns(runs, floor, isChosen() ? State.ORDINARY : state, ownName.equals(name) ? name : "");
         return undone > floor ? next.advancedOver(undone) : next;
     }
 }

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param indexMillis store time of the last record in a completely flushed key index file
  * @param position everything before this log offset is in the log, the queues and the manifest; negative if unknown
  * @param indexed offset of the last record whose keys are in the key index; negative if unknown
- * @param witness offset of a record that was flushed together with all earlier ones. It is shortly before the position,
+ * @param flushedRecord offset of a record that was flushed together with all earlier ones. It is shortly before the position,
  *     or after it while queues are rebuilt. If it is missing, the disk has lost flushed data. Negative if the log had
  *     no record
  */
 public record Checkpoint(
-        long logMillis, long queueMillis, long indexMillis, long position, long indexed, long witness) {
+        long logMillis, long queueMillis, long indexMillis, long position, long indexed, long flushedRecord) {
     public static final Checkpoint UNKNOWN = new Checkpoint(0, 0, 0, -1, -1, -1);
 
     /**
@@ -68,7 +68,7 @@ public record Checkpoint(
 
     /** Returns a checkpoint that covers no queue entry of a message from an offset on. */
     public Checkpoint backTo(long offset) {
-        return new Checkpoint(logMillis, 0, indexMillis, offset, indexed, witness);
+        return new Checkpoint(logMillis, 0, indexMillis, offset, indexed, flushedRecord);
     }
 
     /** Marks all queues as being built: existing ones may lack any entry, and the log may be Apache RocketMQ's. */
@@ -87,7 +87,7 @@ public record Checkpoint(
         long known = Math.max(0, position);
         page.putLong(24, known).putLong(32, known).putLong(40, known);
         page.putLong(APACHE_BYTES, MAGIC).putLong(APACHE_BYTES + 8, position).putLong(APACHE_BYTES + 16, indexed);
-        page.putLong(APACHE_BYTES + 24, witness);
+        page.putLong(APACHE_BYTES + 24, flushedRecord);
         page.putInt(CRC_AT, crc(page));
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             while (page.hasRemaining()) {

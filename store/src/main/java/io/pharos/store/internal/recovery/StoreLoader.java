@@ -107,7 +107,7 @@ public final class StoreLoader {
         boolean isBuilding = !ours && beginBuilding(log, checkpoint);
         long from = ours ? scanStart(log, checkpoint) : foreignScanStart(log, checkpoint, isBuilding);
         long flushedTo =
-                ours ? Math.max(from, afterWitness(log, checkpoint)) : wasApache && !crashed ? Long.MAX_VALUE : 0;
+                ours ? Math.max(from, afterFlushedRecord(log, checkpoint)) : wasApache && !crashed ? Long.MAX_VALUE : 0;
         Recovery recovery = new Recovery(
                 log, queues, settings.delays(), settings.root().resolve("damaged"), report, wasApache, flushedTo);
         // The last checkpoint of an empty log covers nothing either, but then there was nothing to lose.
@@ -132,7 +132,7 @@ public final class StoreLoader {
         }
         queues.start();
         long coveredTo = isRebuilding ? 0 : from;
-        LogPosition mark = new LogPosition(coveredTo, checkpoint.logMillis(), checkpoint.witness());
+        LogPosition mark = new LogPosition(coveredTo, checkpoint.logMillis(), checkpoint.flushedRecord());
         List<IndexFile> files =
                 new IndexLoader(settings.indexDirectory(), settings.keyIndex(), log, report).open(checkpoint, crashed);
         KeyIndex keys = new KeyIndex(log, settings.indexDirectory(), settings.keyIndex(), files, crashed);
@@ -175,14 +175,14 @@ public final class StoreLoader {
     }
 
     /**
-     * Returns the end of the log. If no record follows the last checkpoint, its witness is still the best known record.
+     * Returns the end of the log. If no record follows the last checkpoint, its flushed record is still the best known record.
      */
     private static LogPosition endOf(CommitLog log, Recovery recovery, Checkpoint checkpoint) {
-        long witness = checkpoint.witness() < log.end() ? checkpoint.witness() : -1;
+        long flushedRecord = checkpoint.flushedRecord() < log.end() ? checkpoint.flushedRecord() : -1;
         return new LogPosition(
                 log.end(),
                 Math.max(recovery.lastStoreMillis(), checkpoint.logMillis()),
-                recovery.lastRecord() < 0 ? witness : recovery.lastRecord());
+                recovery.lastRecord() < 0 ? flushedRecord : recovery.lastRecord());
     }
 
     /** Whether queues existed although they and the manifest are missing, because a checkpoint covered messages. */
@@ -263,7 +263,7 @@ public final class StoreLoader {
             return (position + settings.segmentBytes() - 1) / settings.segmentBytes() * settings.segmentBytes();
         }
         boolean isPresent = position <= segments[segments.length - 1].end()
-                && (checkpoint.witness() < log.start() || isIntact(log, checkpoint.witness()));
+                && (checkpoint.flushedRecord() < log.start() || isIntact(log, checkpoint.flushedRecord()));
         if (isPresent) {
             return Math.max(position, log.start());
         }
@@ -278,11 +278,11 @@ public final class StoreLoader {
     }
 
     /**
-     * The offset before which records are known to be flushed, or 0 if the disk lost the witness. After an interrupted
+     * The offset before which records are known to be flushed, or 0 if the disk lost the checkpoint's record. After an interrupted
      * startup, the scan may start earlier.
      */
-    private static long afterWitness(CommitLog log, Checkpoint checkpoint) {
-        return isIntact(log, checkpoint.witness()) ? checkpoint.witness() + 1 : 0;
+    private static long afterFlushedRecord(CommitLog log, Checkpoint checkpoint) {
+        return isIntact(log, checkpoint.flushedRecord()) ? checkpoint.flushedRecord() + 1 : 0;
     }
 
     private static boolean isIntact(CommitLog log, long offset) {

@@ -135,9 +135,9 @@ class ClientCompatibilityTest {
     void newPopGroupWithLatestReceivesExactlyTheLaterMessages() {
         String topic = topic("PopLatest", 1);
         producer.send(Message.of(topic, "earlier"));
-        PollConsumer witness = client.consumer("pop-witness").subscribe(topic).startPolling();
+        PollConsumer observer = client.consumer("pop-observer").subscribe(topic).startPolling();
         // Apache RocketMQ adds a message to its queue after it has acknowledged the send.
-        assertThat(witness.poll(Duration.ofMinutes(1))).hasSize(1);
+        assertThat(observer.poll(Duration.ofMinutes(1))).hasSize(1);
         PopConsumer consumer = client.consumer("pop-latest")
                 .subscribe(topic)
                 .startFrom(StartPosition.LATEST)

@@ -112,8 +112,8 @@ public final class StoreIdentity {
         if (!runs.equals(stored) && runsFile.write(runs)) {
             stored = runs;
             claim.updateAndGet(old -> old.with(
-                    old.runs().isChosen() && runs.standing() == StoreRuns.Standing.ORDINARY
-                            ? runs.in(StoreRuns.Standing.CHOSEN)
+                    old.runs().isChosen() && runs.state() == StoreRuns.State.ORDINARY
+                            ? runs.in(StoreRuns.State.CHOSEN)
                             : runs));
         }
     }
@@ -200,7 +200,7 @@ public final class StoreIdentity {
         if (!claim().isClone()) {
             mark.set();
             if (mark.isSet()) {
-                record(stored.in(StoreRuns.Standing.REFUSED));
+                record(stored.in(StoreRuns.State.REFUSED));
             }
         }
         claim.updateAndGet(StoreClaim::asClone);

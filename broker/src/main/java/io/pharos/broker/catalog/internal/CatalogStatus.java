@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param problems why the group stays behind, with a line for each cause
  * @param conflicts the changes that wait for an operator
  */
-record Standing(Set<Key> withheld, Set<String> topicsToKeep, List<String> problems, List<Conflict> conflicts) {
-    static final Standing CURRENT = new Standing(Set.of(), Set.of(), List.of(), List.of());
+record CatalogStatus(Set<Key> withheld, Set<String> topicsToKeep, List<String> problems, List<Conflict> conflicts) {
+    static final CatalogStatus CURRENT = new CatalogStatus(Set.of(), Set.of(), List.of(), List.of());
 
     /**
      * What this group knows to have changed, and has not been offered.
@@ -41,7 +41,7 @@ record Standing(Set<Key> withheld, Set<String> topicsToKeep, List<String> proble
     }
 
     /** {@code others} are the problems that concern no subject. */
-    static Standing of(Backlog backlog, boolean mayApply, Lacking lacking, List<String> others) {
+    static CatalogStatus of(Backlog backlog, boolean mayApply, Lacking lacking, List<String> others) {
         Set<Key> keys = new HashSet<>(backlog.withheld(mayApply));
         List<Key> toKeep = backlog.retentions().collect(Collectors.toCollection(ArrayList::new));
         List<Conflict> conflicts = backlog.conflicts();
@@ -74,7 +74,7 @@ record Standing(Set<Key> withheld, Set<String> topicsToKeep, List<String> proble
             }
         }
         lines.addAll(others);
-        return new Standing(
+        return new CatalogStatus(
                 Set.copyOf(keys),
                 toKeep.stream()
                         .filter(key -> key.kind() == CatalogKind.TOPIC)
@@ -84,8 +84,8 @@ record Standing(Set<Key> withheld, Set<String> topicsToKeep, List<String> proble
                 conflicts);
     }
 
-    Standing withholding(Stream<Key> keys) {
-        return new Standing(
+    CatalogStatus withholding(Stream<Key> keys) {
+        return new CatalogStatus(
                 Stream.concat(withheld.stream(), keys).collect(Collectors.toUnmodifiableSet()),
                 topicsToKeep,
                 problems,
