@@ -471,6 +471,97 @@ class BrowserTest {
     }
 
     @Test
+    void showsFindingsAndTimelinesInChinese() {
+        cluster.createTopic("orders", 1);
+        broker.putGroup(GroupConfig.of("billing").withAttributes(Map.of(PopMode.MAX_INFLIGHT, "1")));
+        broker.putGroup(GroupConfig.of("reports"));
+        for (String id : List.of("FIRST", "SECOND")) {
+            String properties =
+                    MessageProperties.format(Map.of(PopMode.ORDERING_KEY, MARKUP, MessageProperties.UNIQUE_KEY, id));
+            ConsoleFixture.send(broker, "orders", 0, new byte[1], properties);
+        }
+        broker.call(new PopMessage("billing", "orders", -1, 32, 600_000, 0, 0, true, null, null, false, null));
+        open("/groups/reports");
+        button("Pause").click();
+        page.locator("dialog [type=submit]").click();
+        assertThat(button("Resume")).isVisible();
+
+        open("/");
+        assertThat(page.locator(".findings")).containsText("Remedy: run 'pharos group resume reports'");
+        button("简体中文").click();
+        assertThat(page.locator(".findings")).containsText("消费者组已暂停，消息仍会按保留时间过期");
+        assertThat(page.locator(".findings")).containsText("处理建议：运行 'pharos group resume reports'");
+
+        open("/messages?topic=orders&by=id&id=SECOND");
+        assertThat(page.locator(".timeline")).containsText("队列 0，位点 1");
+        assertThat(page.locator(".timeline")).containsText("）的消息 FIRST，该消息的第 1 次投递在");
+        assertThat(page.locator(".timeline")).containsText("正在等待同一 Key（<img id=injected");
+        assertThat(page.locator("#injected")).hasCount(0);
+        page.setViewportSize(390, 800);
+        Assertions.assertThat(page.locator(".timeline td.prose")
+                        .last()
+                        .evaluate("cell => cell.getBoundingClientRect().right <= innerWidth"))
+                .as("the details fit a phone")
+                .isEqualTo(true);
+    }
+
+    @Test
+    void translatesComposedSentencesAndCopiesTheRest() {
+        open("/");
+        button("简体中文").click();
+
+        Assertions.assertThat(localized("broker-a: queue[0] of topic[rights] was blocked by the message at offset[7],"
+                        + " which is not finished after 3 retries; attempt 4 failed with [no; the group is paused; $& {0}];"
+                        + " the next is due at 2027-01-01T00:00:00Z"))
+                .isEqualTo("broker-a：主题 [rights] 的队列 [0] 被位点 [7] 的消息阻塞，该消息重试 3 次后仍未处理完；"
+                        + "第 4 次尝试失败，原因为 [no; the group is paused; $& {0}]；下次尝试时间为 2027-01-01T00:00:00Z");
+        Assertions.assertThat(
+                        localized("the group differs between broker groups: retries is 3 on a, b and not set on c"))
+                .isEqualTo("该消费者组在各副本组之间不一致：retries：在 a, b 上为 3，在 c 上未设置");
+        Assertions.assertThat(localized("it does not match the filter a > 1 and b is null; the group is paused"))
+                .isEqualTo("它不符合过滤条件 a > 1 and b is null；消费者组已暂停");
+        Assertions.assertThat(localized("the group is at offset 3 of orders, and has no registered consumer"))
+                .isEqualTo("消费者组位于 orders 的位点 3，并且没有已注册的消费者");
+        Assertions.assertThat(localized("tiered storage fails: the bucket is gone, and it stays so"))
+                .isEqualTo("分级存储出现故障：the bucket is gone, and it stays so");
+        for (String unknown : List.of("", "the group has news; this is one, and so on", "a b, ".repeat(5_000))) {
+            Assertions.assertThat(localized(unknown)).isEqualTo(unknown);
+        }
+    }
+
+    @Test
+    void noTemplateHidesAnother() {
+        open("/");
+        button("简体中文").click();
+
+        Object wrong = page.evaluate("""
+                async () => {
+                    const scripts = document.querySelector("script[src]").src;
+                    const { localized } = await import(new URL("phrases.js", scripts));
+                    const { chinesePhrases } = await import(new URL("chinese-phrases.js", scripts));
+                    return Object.entries(chinesePhrases).flatMap(([english, chinese]) => {
+                        const values = [];
+                        const sentence = english.replace(/[{](name|text|phrase)[}]/g, (_, slot) => {
+                            values.push(slot === "phrase" ? "未运行" : `v${values.length}`);
+                            return slot === "phrase" ? "not running" : values.at(-1);
+                        });
+                        const expected = chinese.replace(/[{]([0-9])[}]/g, (_, index) => values[index]);
+                        return localized(sentence) === expected ? [] : [`${sentence}: ${localized(sentence)}`];
+                    });
+                }""");
+
+        Assertions.assertThat((List<?>) wrong).isEmpty();
+    }
+
+    private Object localized(String sentence) {
+        return page.evaluate("""
+                async (sentence) => {
+                    const module = new URL("phrases.js", document.querySelector("script[src]").src);
+                    return (await import(module)).localized(sentence);
+                }""", sentence);
+    }
+
+    @Test
     void showsAChangeThatWaitsForADecision() throws Exception {
         BrokerClient other = cluster.startBroker("broker-b", Map.of());
         cluster.createTopic("orders", 1);

@@ -4,6 +4,7 @@ import { ApiError, refresh, useResource } from "../api.js";
 import { el } from "../dom.js";
 import { toInputValue, toInstant } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { navigate, path, query, withQuery } from "../router.js";
 import { FieldError, field, valuesOf } from "../ui/form.js";
 import { icon } from "../ui/icons.js";
@@ -47,7 +48,7 @@ function inputs(by) {
 
 /** @param {Api.Messages} found */
 function results({ messages, failures, warnings = [] }) {
-    const gaps = warnings.length > 0 && banner("warn", t("The search is incomplete"), ...warnings);
+    const gaps = warnings.length > 0 && banner("warn", t("The search is incomplete"), ...warnings.map(localized));
     if (messages.length === 0) {
         const hint = t("Check the topic and the search. Expired messages cannot be found.");
         const title =

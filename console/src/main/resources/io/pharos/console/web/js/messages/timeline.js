@@ -2,6 +2,7 @@ import { useResource } from "../api.js";
 import { el } from "../dom.js";
 import { dateTime, none } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path, withQuery } from "../router.js";
 import { badge } from "../ui/parts.js";
 import { loaded } from "../ui/states.js";
@@ -42,7 +43,7 @@ const columns = (topic) => [
         title: t("Details"),
         class: "prose",
         cell: ({ detail, waitsFor }) => [
-            detail,
+            localized(detail),
             waitsFor && el("p", t("Blocked by"), " ", messageLink(topic, waitsFor)),
         ],
     },

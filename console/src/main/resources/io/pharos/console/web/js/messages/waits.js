@@ -1,6 +1,7 @@
 import { useResource } from "../api.js";
 import { el } from "../dom.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path, withQuery } from "../router.js";
 import { card } from "../ui/parts.js";
 import { table } from "../ui/table.js";
@@ -26,7 +27,7 @@ export function Waits({ topic, sought }) {
                 { title: t("Message ID"), class: "wide", cell: ({ id }) => messageLink(topic, id) },
                 { title: t("Consumer group"), cell: ({ group }) => groupLink(group) },
                 { title: t("Blocked by"), cell: ({ waitsFor }) => messageLink(topic, waitsFor) },
-                { title: t("Details"), class: "wide prose", cell: ({ detail }) => detail },
+                { title: t("Details"), class: "wide prose", cell: ({ detail }) => localized(detail) },
             ]),
         ),
     );

@@ -3,6 +3,7 @@ import { change, useResource } from "../api.js";
 import { el } from "../dom.js";
 import { duration, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path } from "../router.js";
 import { action, formDialog } from "../ui/dialog.js";
 import { field } from "../ui/form.js";
@@ -44,8 +45,10 @@ function StartDrain({ broker, onClose }) {
             onClose,
         },
         error && banner("bad", error.message),
-        plan?.problems.map((problem) => banner("bad", t("This drain is refused unless you force it"), problem)),
-        plan?.warnings.map((warning) => banner("warn", warning)),
+        plan?.problems.map((problem) =>
+            banner("bad", t("This drain is refused unless you force it"), localized(problem)),
+        ),
+        plan?.warnings.map((warning) => banner("warn", localized(warning))),
         plan?.problems.length === 0 && banner("ok", t("Every writable topic has another writable broker.")),
         field({
             name: "deadlineMinutes",
@@ -120,7 +123,10 @@ const progress = (status) => [
             },
             {
                 title: t("Details"),
-                cell: (blocker) => [el("span.name", blocker.subject), el("p.muted", blocker.detail)],
+                cell: (blocker) => [
+                    el("span.name", localized(blocker.subject)),
+                    el("p.muted", localized(blocker.detail)),
+                ],
             },
             { title: t("Remaining"), class: "number", cell: ({ count }) => (count > 0 ? number(count) : none()) },
             {
@@ -161,7 +167,7 @@ export function Drain({ broker }) {
                       t("Do not stop {0} yet", broker),
                       !running && t("Writes are stopped, but this console is only watching."),
                   ),
-            status?.warnings.map((warning) => banner("info", warning)),
+            status?.warnings.map((warning) => banner("info", localized(warning))),
             card(
                 el("span.row", running && el("span.dot.warn.pulse"), running ? t("Draining") : t("Drain")),
                 [undoAction(broker), !status?.safeToStop && start(running ? t("Change options") : t("Continue drain"))],

@@ -1,6 +1,7 @@
 import { useResource } from "../api.js";
 import { el } from "../dom.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path } from "../router.js";
 import { icon } from "../ui/icons.js";
 import { badge, card } from "../ui/parts.js";
@@ -54,7 +55,7 @@ const checkNames = () => ({
 /** @param {Api.Finding} finding */
 function findingItem({ check, subject, problem, remedy, group, topic }) {
     const href = group ? path`/groups/${group}` : topic && path`/topics/${topic}`;
-    const name = href ? el("a.name", { href }, subject) : el("span.name", subject);
+    const name = href ? el("a.name", { href }, subject) : el("span.name", localized(subject));
     return el(
         "li.finding",
         { class: URGENT_CHECKS.includes(check) && "bad" },
@@ -62,8 +63,8 @@ function findingItem({ check, subject, problem, remedy, group, topic }) {
         el(
             "div.grow",
             el("div", el("strong", checkNames()[check] ?? check), " · ", name),
-            el("p", problem),
-            el("p.muted", t("Remedy: {0}", remedy)),
+            el("p", localized(problem)),
+            el("p.muted", t("Remedy: {0}", localized(remedy))),
         ),
     );
 }

@@ -3,6 +3,7 @@ import { change, useResource } from "../api.js";
 import { el } from "../dom.js";
 import { count, duration, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path } from "../router.js";
 import { action, deleteAction, formDialog } from "../ui/dialog.js";
 import { ageChart, consumed, delivered, failureChart, History, lagChart, rateChart } from "../ui/history.js";
@@ -102,7 +103,11 @@ function queues(group) {
                 value: (queue) => queue.ageMillis ?? -1,
                 cell: (queue) => (queue.lag > 0 ? known(queue.ageMillis, duration) : none()),
             },
-            { title: t("Status"), cell: (queue) => queueStatus(queue, group), note: ({ stuck }) => stuck },
+            {
+                title: t("Status"),
+                cell: (queue) => queueStatus(queue, group),
+                note: ({ stuck }) => stuck && localized(stuck),
+            },
             { title: "", class: "nowrap", cell: (queue) => queueActions(group.name, queue) },
         ]),
     );
@@ -264,7 +269,7 @@ export function Group({ name, tab }) {
         return [
             riskBanner(group),
             lettersBanner(group),
-            findings.length > 0 && banner("warn", t("Needs attention"), ...findings.slice(0, 10)),
+            findings.length > 0 && banner("warn", t("Needs attention"), ...findings.slice(0, 10).map(localized)),
             summary(group, complete),
             group.lanes.length > 0 && laneTable(group.lanes, group.pausedLanes),
             tabs([

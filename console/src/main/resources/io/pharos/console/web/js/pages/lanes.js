@@ -2,6 +2,7 @@ import { change } from "../api.js";
 import { el } from "../dom.js";
 import { number } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path } from "../router.js";
 import { action, formDialog } from "../ui/dialog.js";
 import { badge, card } from "../ui/parts.js";
@@ -19,7 +20,7 @@ function status({ state, problems }, paused) {
         idle: badge("plain", t("Idle")),
         closed: badge("plain", t("Closed")),
     };
-    return [badges[state], ...problems.map(({ problem, remedy }) => el("p.muted", `${problem}; ${remedy}`))];
+    return [badges[state], ...problems.map(({ problem, remedy }) => el("p.muted", localized(`${problem}; ${remedy}`)))];
 }
 
 /** @param {Api.Lane} lane */

@@ -1,9 +1,13 @@
 import { el } from "../dom.js";
 import { bytes, known, none, number } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { badge, card, meter } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { replicaStatus } from "./topology.js";
+
+/** @param {{problem: string | null}} server */
+const problemText = ({ problem }) => (problem ? localized(problem) : none());
 
 /** @param {Api.Restart} restart */
 function restartCard({ state, steps, detail }) {
@@ -48,7 +52,7 @@ const groupsCard = (groups) =>
                 { title: t("Address"), class: "nowrap", cell: ({ replica }) => el("span.mono", replica.address) },
                 { title: t("Status"), cell: ({ replica }) => replicaState(replica) },
                 { title: t("Election epoch"), class: "number", cell: ({ group }) => known(group.epoch, String) },
-                { title: t("Problem"), cell: ({ replica }) => replica.problem ?? none() },
+                { title: t("Problem"), cell: ({ replica }) => problemText(replica) },
             ],
         ),
     );
@@ -82,7 +86,7 @@ const standbysCard = (mirrors) =>
                     cell: ({ standby }) => known(standby.lagSeconds, number),
                 },
                 { title: t("Lag in bytes"), class: "number", cell: ({ standby }) => known(standby.lagBytes, bytes) },
-                { title: t("Problem"), cell: ({ standby }) => standby.problem ?? none() },
+                { title: t("Problem"), cell: ({ standby }) => problemText(standby) },
             ],
         ),
     );
@@ -102,7 +106,7 @@ const controllersCard = (controllers) =>
         table(controllers, [
             { title: t("Address"), cell: ({ address }) => el("span.mono", address) },
             { title: t("Status"), cell: controllerState },
-            { title: t("Problem"), cell: ({ problem }) => problem ?? none() },
+            { title: t("Problem"), cell: problemText },
         ]),
     );
 

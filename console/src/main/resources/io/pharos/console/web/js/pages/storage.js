@@ -2,6 +2,7 @@ import { useResource } from "../api.js";
 import { el } from "../dom.js";
 import { bytes, dateTime, duration, none, number } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path } from "../router.js";
 import { badge, card, page, stats } from "../ui/parts.js";
 import { banner, loaded } from "../ui/states.js";
@@ -90,7 +91,7 @@ const brokerSection = ({ broker, storage }) =>
         "section.stack",
         { key: broker },
         el("h2", el("a", { href: path`/brokers/${broker}` }, broker)),
-        !!storage.tier?.problem && banner("bad", t("Tiered storage has a problem"), storage.tier.problem),
+        !!storage.tier?.problem && banner("bad", t("Tiered storage has a problem"), localized(storage.tier.problem)),
         stats([
             [t("Retention"), retention(storage.retentionHours)],
             [t("Local disk"), bytes(storage.localBytes)],

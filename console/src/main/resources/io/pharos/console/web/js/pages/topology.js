@@ -1,6 +1,7 @@
 import { el } from "../dom.js";
 import { bytes, count, known } from "../format.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { path } from "../router.js";
 import { icon } from "../ui/icons.js";
 import { badge } from "../ui/parts.js";
@@ -17,7 +18,7 @@ const outageBanner = ({ name, sends, reads }) =>
     banner(
         "bad",
         isFault(reads) ? t("Sends to {0} and reads from it fail", name) : t("Sends to {0} fail", name),
-        `${name} ${sends.reason}`,
+        `${name} ${localized(sends.reason)}`,
         reads.status === "ok" && t("Consumers can still read."),
     );
 
@@ -39,7 +40,7 @@ export function loadedCluster(resource, render) {
             banner(
                 down.length < cluster.nameServers.length ? "warn" : "bad",
                 t("Name server {0} does not respond", address),
-                failures.find(({ target }) => target === address)?.detail,
+                localized(failures.find(({ target }) => target === address)?.detail ?? ""),
             ),
         ),
         render(data),

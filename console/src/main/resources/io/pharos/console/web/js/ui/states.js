@@ -2,6 +2,7 @@
 import { ApiError, refresh } from "../api.js";
 import { el } from "../dom.js";
 import { t } from "../i18n.js";
+import { localized } from "../phrases.js";
 import { icon } from "./icons.js";
 
 /**
@@ -37,7 +38,7 @@ export function errorState(error) {
         : emptyState(
               "warning",
               t("Could not load this view"),
-              error.message,
+              localized(error.message),
               el("button.button", { type: "button", onClick: refresh }, t("Try again")),
           );
 }
@@ -54,7 +55,7 @@ export function incomplete(failures) {
     return banner(
         "warn",
         t("Incomplete: no data from {0}", targets),
-        ...failures.slice(0, 3).map(({ detail }) => detail),
+        ...failures.slice(0, 3).map(({ detail }) => localized(detail)),
     );
 }
 
@@ -68,7 +69,7 @@ export function loaded({ data, error }, render) {
     if (!data) return el("div.card", error ? errorState(error) : loading());
     return el(
         "div.stack",
-        error && banner("bad", t("Refresh failed; this data is out of date"), error.message),
+        error && banner("bad", t("Refresh failed; this data is out of date"), localized(error.message)),
         incomplete(/** @type {{failures?: Api.Outcome[]}} */ (data).failures),
         render(data),
     );
