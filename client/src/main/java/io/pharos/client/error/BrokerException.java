@@ -14,7 +14,8 @@ public final class BrokerException extends PharosException {
     /** Creates the exception from a broker's address, and the code and remark of its response. */
     public BrokerException(String address, int code, @Nullable String remark) {
         super(
-                "broker " + Quoted.bounded(address) + " responded with code " + code + printable(remark) + remedy(code),
+                "broker " + Quoted.bounded(address) + " responded with code " + code + printable(remark)
+                        + remedy(code, remark),
                 null);
         this.code = code;
     }
@@ -32,13 +33,15 @@ public final class BrokerException extends PharosException {
                                 .replaceAll("\\p{Cc}", " ");
     }
 
-    private static String remedy(int code) {
+    private static String remedy(int code, @Nullable String remark) {
         return switch (code) {
             case ResponseCode.FLUSH_DISK_TIMEOUT, ResponseCode.FLUSH_SLAVE_TIMEOUT, ResponseCode.SLAVE_NOT_AVAILABLE ->
                 "; the message is stored but not yet flushed or replicated. Check the broker's disk and slaves";
             case ResponseCode.NO_PERMISSION -> "; check the credentials and the permissions of topic, group and broker";
             case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> "; create the group with 'pharos group create'";
-            case ResponseCode.MESSAGE_ILLEGAL -> "; change the message or the broker's limits";
+            // A Pharos broker names a specific remedy after a semicolon.
+            case ResponseCode.MESSAGE_ILLEGAL ->
+                remark != null && remark.contains("; ") ? "" : "; change the message or the broker's limits";
             default -> "";
         };
     }

@@ -123,7 +123,9 @@ class LifetimeGuidesTest {
         cluster.ok("topic create plain -q 1");
         assertThat(everything("topic update plain --ttl 10")).contains("--ttl must be 1s to 365d");
         assertThat(everything("produce plain x --ttl 0s")).contains("must be positive");
-        assertThat(everything("produce plain x --ttl 1m")).contains("do not expire", "pharos topic update plain --ttl");
+        assertThat(everything("produce plain x --ttl 1m"))
+                .contains("do not expire", "pharos topic update plain --ttl")
+                .doesNotContain("the broker's limits");
 
         try (PharosClient client = PharosClient.builder(cluster.addresses())
                 .requestTimeout(Duration.ofMinutes(1))
