@@ -67,6 +67,23 @@ class DeduplicationTest {
         }
     }
 
+    @Test
+    void produceStoresEachIdempotencyKeyOnce() throws Exception {
+        try (OperatedCluster cluster = new OperatedCluster(directory, 1)) {
+            BrokerClient broker = cluster.startBroker("a");
+            cluster.ok("topic create orders -q 1 --dedup 10m");
+
+            String first = cluster.ok("produce orders lamp --idempotency-key order-1");
+            assertThat(cluster.ok("produce orders lamp --idempotency-key order-1"))
+                    .isEqualTo(first);
+            cluster.ok("produce orders lamp --idempotency-key order-2");
+
+            assertThat(cluster.run("produce orders --idempotency-key order-3").err())
+                    .contains("needs a BODY or --file");
+            assertThat(Messages.read(broker, "orders", 0)).hasSize(2);
+        }
+    }
+
     private static List<SendReceipt> sendOrders(OperatedCluster cluster, int from, int to) {
         try (PharosClient client = PharosClient.builder(cluster.addresses())
                 .requestTimeout(Duration.ofMinutes(1))

@@ -94,7 +94,10 @@ public final class DlqCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "drop", description = "Previews and then drops chosen dead letters, which can no longer be resent.")
+    @Command(
+            name = "drop",
+            aliases = "delete",
+            description = "Previews and then drops chosen dead letters, which can no longer be resent.")
     static final class Drop extends RepairCommand {
         @Parameters(paramLabel = "GROUP", description = "The consumer group.")
         private String group = "";

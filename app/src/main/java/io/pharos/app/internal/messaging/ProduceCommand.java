@@ -37,14 +37,27 @@ public final class ProduceCommand extends MessagingCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "BODY", description = "Default: each non-empty input line.")
     private @Nullable String body;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "Sends this file as one message; - is standard input.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Sends this file as one message; - is standard input. For one per line, use < FILE.")
     private @Nullable String file;
 
     @Option(names = "--tag", paramLabel = "TAG", description = "Tag that consumers can filter by.")
     private @Nullable String tag;
 
-    @Option(names = "--key", paramLabel = "KEY", description = "Key for lookups. It also selects the queue.")
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description =
+                    "Ordering key, and key for lookups. With --unordered, --lite or --priority, only for lookups.")
     private @Nullable String key;
+
+    @Option(
+            names = "--idempotency-key",
+            paramLabel = "KEY",
+            description = "A topic with --dedup stores one message for this key.")
+    private @Nullable String idempotencyKey;
 
     @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Application property. Repeatable.")
     private Map<String, String> properties = new LinkedHashMap<>();
@@ -101,6 +114,9 @@ public final class ProduceCommand extends MessagingCommand {
         }
         if (body != null && file != null) {
             throw usage("give either a BODY or --file");
+        }
+        if (idempotencyKey != null && body == null && file == null) {
+            throw usage("--idempotency-key needs a BODY or --file, because only the first input line would be stored");
         }
         if (timerName != null
                 && ((body == null && file == null)
@@ -226,6 +242,7 @@ public final class ProduceCommand extends MessagingCommand {
         for (Map.Entry<String, String> property : properties.entrySet()) {
             message = message.withProperty(property.getKey(), property.getValue());
         }
+        message = idempotencyKey == null ? message : message.withIdempotencyKey(idempotencyKey);
         message = timerName == null ? message : message.withTimerName(timerName);
         if (lite != null) {
             message = message.withLiteTopic(lite);

@@ -80,6 +80,8 @@ class FailuresGuideTest {
             assertThat(cluster.ok("consume %DLQ%billing --group pager --count 1"))
                     .contains("order-7");
             assertThat(cluster.ok("dlq list billing")).contains("order-7");
+            cluster.ok("dlq delete billing --topic Orders --yes");
+            assertThat(cluster.ok("dlq list billing")).doesNotContain("order-7");
 
             cluster.ok("group update billing " + GUIDE.span("--max-retries"));
             assertThat(RetryPolicy.of(broker.groups().get("billing"))).isEqualTo(RetryPolicy.DEFAULT);
