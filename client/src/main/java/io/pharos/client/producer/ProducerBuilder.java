@@ -17,6 +17,7 @@ public final class ProducerBuilder {
     private static final int MAX_BODY_BYTES = (16 << 20) - (128 << 10);
 
     private static final String DEFAULT_GROUP = "pharos-producer";
+    private static final Duration MAX_LINGER = Duration.ofMillis(100);
 
     private final ClientContext context;
     private final Observer observer;
@@ -25,6 +26,7 @@ public final class ProducerBuilder {
     private int bufferBytes = 32 << 20;
     private int maxMessageBytes = 4 << 20;
     private int maxBatchBytes = 256 << 10;
+    private Duration linger = Duration.ZERO;
     private @Nullable Compression compression;
     private int compressFromBytes;
     private boolean autoCreateTopics = true;
@@ -73,6 +75,19 @@ public final class ProducerBuilder {
     }
 
     /**
+     * Lets asynchronous sends wait until this time has passed since their topic's previous request. A busy producer then makes
+     * fewer requests, which saves CPU time in the broker and its consumers. A full batch, a synchronous send and the first
+     * message after a pause do not wait. From 0, the default, to 100 ms.
+     */
+    public ProducerBuilder linger(Duration value) {
+        Arguments.require(
+                !value.isNegative() && value.compareTo(MAX_LINGER) <= 0,
+                "linger must be from 0 to 100 ms, not " + value);
+        linger = value;
+        return this;
+    }
+
+    /**
      * Compresses bodies of 4 KiB or more, and on a batch topic each batch of smaller ones. By default, such batches are
      * compressed with LZ4, and bodies are not compressed.
      */
@@ -110,6 +125,7 @@ public final class ProducerBuilder {
         Arguments.require(
                 checker == null || !group.equals(DEFAULT_GROUP),
                 "a transactional producer needs its own group, because brokers ask any producer of the group; set group()");
+        Arguments.require(linger.compareTo(sendTimeout) < 0, "linger must be shorter than sendTimeout");
         Producer producer = new Producer(
                 context,
                 new ProducerSettings(
@@ -118,6 +134,7 @@ public final class ProducerBuilder {
                         bufferBytes,
                         maxMessageBytes,
                         maxBatchBytes,
+                        linger,
                         compression,
                         compressFromBytes,
                         autoCreateTopics),

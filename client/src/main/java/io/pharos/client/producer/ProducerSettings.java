@@ -17,6 +17,7 @@ record ProducerSettings(
         int bufferBytes,
         int maxMessageBytes,
         int maxBatchBytes,
+        Duration linger,
         @Nullable Compression compression,
         int compressFromBytes,
         boolean autoCreateTopics) {

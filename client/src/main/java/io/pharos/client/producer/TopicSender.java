@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the messages of one topic. A message leaves at once when a broker has capacity; otherwise it waits in a lane and
- * leaves in a batch when a response arrives. There is no linger timer and no sender thread. Thread-safe.
+ * leaves in a batch when a response arrives. There is no sender thread, and a {@link Linger} only if the application sets one. Thread-safe.
  */
 final class TopicSender {
     /** The resolution of deadlines and retries. The timer runs only while messages are pending. */
@@ -67,6 +67,7 @@ final class TopicSender {
     private final GroupLanes tied = new GroupLanes();
     private final KeyLayout keyLayout = new KeyLayout();
     private final QueueSelector selector;
+    private final Linger linger;
     private final Map<Batch, CompletableFuture<?>> inFlight = new HashMap<>();
     private final List<Scheduler.Cancellation> watches = new ArrayList<>();
 
@@ -103,6 +104,7 @@ final class TopicSender {
         guard = new Guard(context.scheduler());
         creation = new TopicCreation(wireTopic);
         usedNanos = context.clock().monotonicNanos();
+        linger = new Linger(settings, guard, usedNanos, this::dispatch);
     }
 
     /** False if the sender was released, so that the message needs a new one. */
@@ -117,27 +119,34 @@ final class TopicSender {
             }
             pending++;
             hasSentTimeToLive |= send.message.hasTimeToLive();
-            if (send.message.isOrdered()) {
-                if (ordered.add(send) && wakings == 0) {
-                    dispatchOrdered(send.startNanos);
-                }
-            } else if (GroupLanes.isTied(send)) {
-                tied.laneOf(send).add(send);
-                if (wakings == 0) {
-                    dispatchTied(send.startNanos);
-                }
-            } else {
-                boolean wasEmpty = unordered.isEmpty();
-                boolean wasFull = unordered.hasFullBatch(settings.maxBatchBytes());
-                unordered.add(send);
-                // Earlier messages that wait have found no capacity, and a response or the timer tries again.
-                if (wakings == 0 && (wasEmpty || wasFull != unordered.hasFullBatch(settings.maxBatchBytes()))) {
-                    dispatchUnordered(send.startNanos);
-                }
-            }
+            enqueue(send);
             scheduleTick();
             return true;
         });
+    }
+
+    private void enqueue(PendingSend send) {
+        if (send.message.isOrdered()) {
+            boolean isReady = ordered.add(send) && wakings == 0;
+            if (!linger.holds(send, isReady) && isReady) {
+                dispatchOrdered(send.startNanos);
+            }
+        } else if (GroupLanes.isTied(send)) {
+            tied.laneOf(send).add(send);
+            if (!linger.holds(send, wakings == 0) && wakings == 0) {
+                dispatchTied(send.startNanos);
+            }
+        } else {
+            boolean wasEmpty = unordered.isEmpty();
+            boolean wasFull = unordered.hasFullBatch(settings.maxBatchBytes());
+            unordered.add(send);
+            // Earlier messages that wait have found no capacity, and a response or the timer tries again.
+            if (!linger.holds(send, wasEmpty && wakings == 0)
+                    && wakings == 0
+                    && (wasEmpty || wasFull != unordered.hasFullBatch(settings.maxBatchBytes()))) {
+                dispatchUnordered(send.startNanos);
+            }
+        }
     }
 
     /** Stops watching the route if the last send began before a time, and has ended. Returns whether it has. */
@@ -205,6 +214,9 @@ final class TopicSender {
     }
 
     private void dispatch() {
+        if (linger.isHolding()) {
+            return;
+        }
         long now = context.clock().monotonicNanos();
         dispatchTied(now);
         dispatchUnordered(now);
@@ -255,6 +267,7 @@ final class TopicSender {
                 queue,
                 broker,
                 context.clock().monotonicNanos());
+        linger.requestSent(batch.startNanos);
         lane.requests++;
         broker.started(batch.bytes);
         // Giving up early helps only if another broker can take the messages; otherwise it just creates duplicates.

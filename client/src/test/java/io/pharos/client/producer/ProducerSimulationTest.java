@@ -3,6 +3,7 @@ package io.pharos.client.producer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.pharos.client.SimulatedCluster;
 import io.pharos.client.SimulatedCluster.Call;
@@ -103,6 +104,60 @@ class ProducerSimulationTest {
         cluster.calls.get(0).respond(STORED);
 
         assertThat(cluster.calls).extracting(call -> bodies(call).size()).containsExactly(1, 1, 98);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "ordered", "idempotent"})
+    void lingerKeepsRequestsApartButSendsAtOnceAfterAPause(String kind) {
+        cluster.route(Map.of("a", 6));
+        cluster.brokers = call -> call.respond(STORED);
+        Producer lingering = new ProducerBuilder(cluster.context())
+                .linger(Duration.ofMillis(10))
+                .start();
+        for (int millis = 0; millis < 20; millis++) {
+            Message message = Message.of("T", Integer.toString(millis));
+            lingering.sendOneWay(
+                    switch (kind) {
+                        case "ordered" -> message.withOrderingKey("key");
+                        case "idempotent" -> message.withIdempotencyKey("id" + millis);
+                        default -> message;
+                    });
+            cluster.advanceMillis(0);
+            cluster.advanceMillis(1);
+        }
+        cluster.advanceMillis(10);
+        lingering.sendOneWay(PLAIN);
+        cluster.advanceMillis(0);
+
+        assertThat(cluster.calls).extracting(call -> bodies(call).size()).containsExactly(1, 9, 10, 1);
+        assertThat(cluster.calls.subList(0, 3))
+                .flatExtracting(ProducerSimulationTest::bodies)
+                .isEqualTo(IntStream.range(0, 20).mapToObj(Integer::toString).toList());
+    }
+
+    @Test
+    void fullBatchAndSynchronousSendDoNotLinger() {
+        cluster.route(Map.of("a", 6));
+        cluster.brokers = call -> call.respond(STORED);
+        Producer lingering = new ProducerBuilder(cluster.context())
+                .linger(Duration.ofMillis(100))
+                .maxBatchBytes(1_000)
+                .start();
+        lingering.sendOneWay(PLAIN);
+        cluster.advanceMillis(0);
+        lingering.sendOneWay(Message.of("T", new byte[1_000]));
+        cluster.advanceMillis(0);
+        lingering.sendOneWay(PLAIN);
+        cluster.advanceMillis(0);
+        assertThat(cluster.calls).hasSize(2);
+
+        CompletableFuture<SendReceipt> waiting = CompletableFuture.supplyAsync(() -> lingering.send(PLAIN));
+        await().until(() -> {
+            cluster.advanceMillis(0);
+            return waiting.isDone();
+        });
+
+        assertThat(cluster.calls).extracting(call -> bodies(call).size()).containsExactly(1, 1, 2);
     }
 
     @Test
