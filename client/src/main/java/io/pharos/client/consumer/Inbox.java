@@ -11,6 +11,8 @@ final class Inbox {
     private final ConsumerContext context;
     private final Deque<AssignedQueue> deliverable = new ArrayDeque<>();
     private final Condition changed;
+    private int waiting;
+    private boolean isWaking;
     private boolean closed;
     private boolean paused;
     private boolean throttled;
@@ -25,6 +27,17 @@ final class Inbox {
         if (!queue.listed && isDeliverable(queue)) {
             queue.listed = true;
             deliverable.add(queue);
+            wakeOne();
+        }
+    }
+
+    /**
+     * Wakes one thread at a time, which wakes the next if work is left. A fast listener has often finished by then, and waking
+     * a thread for each message would cost more than its calls.
+     */
+    private void wakeOne() {
+        if (!isWaking && waiting > 0 && !deliverable.isEmpty() && !isHeld()) {
+            isWaking = true;
             changed.signal();
         }
     }
@@ -32,6 +45,14 @@ final class Inbox {
     /** Removes the next queue, which the caller offers again after use. Null at the timeout, or once closed. */
     @Nullable
     AssignedQueue take(long timeoutNanos) {
+        try {
+            return next(timeoutNanos);
+        } finally {
+            wakeOne();
+        }
+    }
+
+    private @Nullable AssignedQueue next(long timeoutNanos) {
         long remaining = timeoutNanos;
         while (!closed && ((!isHeld() && !deliverable.isEmpty()) || remaining > 0)) {
             AssignedQueue queue = isHeld() ? null : deliverable.poll();
@@ -42,10 +63,14 @@ final class Inbox {
                 }
                 continue;
             }
+            waiting++;
             try {
                 remaining = changed.awaitNanos(remaining);
             } catch (InterruptedException interrupted) {
                 throw Futures.interrupted(interrupted);
+            } finally {
+                waiting--;
+                isWaking = false;
             }
         }
         return null;
