@@ -54,9 +54,10 @@ final class BinaryHeader {
         if (length == 0) {
             return ExtFields.EMPTY;
         }
-        int end = header.position() + length;
-        ByteBuffer block = header.slice(header.position(), length);
-        header.position(end);
+        // One copy of the block is less garbage than one of each text.
+        byte[] bytes = new byte[length];
+        header.get(bytes);
+        ByteBuffer block = ByteBuffer.wrap(bytes);
         ExtFields.Builder fields = ExtFields.builder();
         while (block.hasRemaining()) {
             String name = text(block, block.getShort());
@@ -87,6 +88,11 @@ final class BinaryHeader {
         }
         if (length == 0) {
             return null;
+        }
+        if (from.hasArray()) {
+            int at = from.position();
+            from.position(at + length);
+            return new String(from.array(), from.arrayOffset() + at, length, StandardCharsets.UTF_8);
         }
         byte[] bytes = new byte[length];
         from.get(bytes);
