@@ -66,6 +66,14 @@ public final class Machine {
         }
     }
 
+    /**
+     * Uses and frees memory, which the kernel then hands out first. A hypervisor may take back free memory, and the first use
+     * of such a page costs several times as much as all work for the messages in it.
+     */
+    public static void touchFreeMemory(int mebibytes) throws IOException {
+        Processes.run("dd", "if=/dev/zero", "of=/dev/null", "bs=" + mebibytes + "M", "count=1", "iflag=fullblock");
+    }
+
     /** Flushes a directory's files, and drops them from the page cache. */
     public static void evict(Path directory) throws IOException {
         Processes.run("sync", "-f", directory.toString());

@@ -27,14 +27,27 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** A Kafka share group with explicit acknowledgements. A poll returns about 500 records, which is Kafka's default. */
+/** A Kafka share group with explicit acknowledgements. */
 final class KafkaQueue implements WorkQueue {
+    /** Otherwise the server reads a megabyte for each poll. */
+    private static final int SMALL_FETCH_BYTES = 40_000;
+
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final KafkaSystem kafka;
+    private final Polls polls;
     private final boolean overlaps;
 
-    KafkaQueue(String classPath, int copies, boolean overlaps) throws IOException {
+    /** How many records a poll returns. Only the first splits the producer's batches, which have 15. */
+    enum Polls {
+        AT_MOST_32,
+        ABOUT_32,
+        /** Kafka's default. */
+        ABOUT_500
+    }
+
+    KafkaQueue(String classPath, int copies, Polls polls, boolean overlaps) throws IOException {
+        this.polls = polls;
         this.overlaps = overlaps;
         kafka = new KafkaSystem(
                 classPath,
@@ -73,19 +86,22 @@ final class KafkaQueue implements WorkQueue {
         PollingWorkers workers = new PollingWorkers();
         for (int i = 0; i < WORKERS; i++) {
             KafkaShareConsumer<byte[], byte[]> consumer = new KafkaShareConsumer<>(
-                    Map.of(
-                            "bootstrap.servers",
-                            kafka.address(),
-                            "group.id",
-                            GROUP,
-                            "share.acknowledgement.mode",
-                            "explicit"),
-                    new ByteArrayDeserializer(),
-                    new ByteArrayDeserializer());
+                    consumerSettings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
             consumer.subscribe(List.of(TOPIC));
             workers.add(consumer, overlaps ? new OverlappingWorker(consumer) : tally -> poll(consumer, tally));
         }
         return workers;
+    }
+
+    private Map<String, Object> consumerSettings() {
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "bootstrap.servers", kafka.address(), "group.id", GROUP, "share.acknowledgement.mode", "explicit"));
+        if (polls != Polls.ABOUT_500) {
+            settings.put("max.poll.records", 32);
+            settings.put("max.partition.fetch.bytes", SMALL_FETCH_BYTES);
+            settings.put("share.acquire.mode", polls == Polls.AT_MOST_32 ? "record_limit" : "batch_optimized");
+        }
+        return settings;
     }
 
     /** It polls again without waiting for its commit. */
@@ -182,7 +198,7 @@ final class KafkaQueue implements WorkQueue {
     }
 
     @Override
-    public void restartCold() throws IOException {
-        kafka.restartCold();
+    public long restartCold() throws IOException {
+        return kafka.restartCold();
     }
 }

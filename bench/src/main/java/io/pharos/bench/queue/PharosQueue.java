@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class PharosQueue implements WorkQueue {
 
     /** How the workers receive. */
     enum Client {
-        /** {@code receive(32, ...)} and {@code ackAsync}. */
+        /** {@code ackAndReceive} of 32 messages; with overlap, {@code receive} and {@code ackAsync}. */
         RECEIVE_32,
         /** The same with as many messages as a poll of Kafka. */
         RECEIVE_500,
@@ -96,9 +97,26 @@ final class PharosQueue implements WorkQueue {
         PollingWorkers workers = new PollingWorkers();
         for (int i = 0; i < WORKERS; i++) {
             PopConsumer consumer = consumer();
-            workers.add(consumer::close, tally -> poll(consumer, maxMessages, overlaps, tally));
+            workers.add(
+                    consumer::close,
+                    overlaps
+                            ? tally -> poll(consumer, maxMessages, true, tally)
+                            : tally -> drain(consumer, maxMessages, tally));
         }
         return workers;
+    }
+
+    /** Returns when no message is waiting. */
+    private static void drain(PopConsumer consumer, int maxMessages, Tally tally) {
+        List<PoppedMessage> messages = consumer.receive(maxMessages, INVISIBLE, WAIT);
+        while (!messages.isEmpty()) {
+            int[] numbers = messages.stream()
+                    .mapToInt(popped ->
+                            tally.received(ByteBuffer.wrap(popped.message().body())))
+                    .toArray();
+            messages = consumer.ackAndReceive(messages, maxMessages, INVISIBLE, Duration.ZERO);
+            Arrays.stream(numbers).forEach(tally::acknowledged);
+        }
     }
 
     /** With {@code overlaps}, it does not wait for the confirmations. */
@@ -184,7 +202,7 @@ final class PharosQueue implements WorkQueue {
     }
 
     @Override
-    public void restartCold() throws IOException {
-        pharos.restartCold();
+    public long restartCold() throws IOException {
+        return pharos.restartCold();
     }
 }

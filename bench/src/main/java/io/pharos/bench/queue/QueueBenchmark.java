@@ -6,7 +6,6 @@ import io.pharos.bench.runner.Runner;
 import io.pharos.bench.runner.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Option;
 @Command(name = "queue", description = "A work queue, beside Kafka's share groups and RabbitMQ's quorum queues.")
 public final class QueueBenchmark extends Benchmark {
     private static final int MIN_MESSAGES = 10_000;
-    private static final int DEFAULT_PAUSE = 4;
 
     enum Backlog {
         CACHE,
@@ -36,8 +34,8 @@ public final class QueueBenchmark extends Benchmark {
             description = "CACHE, or DISK for a restart with an empty page cache before each drain")
     private Backlog backlog = Backlog.CACHE;
 
-    @Option(names = "--pause", description = "seconds from a restarted server's first response to the workers' start")
-    private int pause = DEFAULT_PAUSE;
+    @Option(names = "--kafka-polls", split = ",", description = "the records in a poll: ${COMPLETION-CANDIDATES}")
+    private List<KafkaQueue.Polls> kafkaPolls = List.of(KafkaQueue.Polls.values());
 
     @Option(
             names = "--overlap",
@@ -71,11 +69,15 @@ public final class QueueBenchmark extends Benchmark {
         boolean drains = workload.startsWith("drain");
         boolean flushes = workload.endsWith("flush");
         List<QueueRounds> queues = new ArrayList<>();
-        if (!withoutPeers) {
-            WorkQueue peer = flushes
-                    ? new RabbitQueue(rabbitmq == null ? RabbitNodes.findLauncher() : rabbitmq, copies)
-                    : new KafkaQueue(classPath("kafka"), copies, overlaps);
+        if (!withoutPeers && flushes) {
+            WorkQueue peer = new RabbitQueue(rabbitmq == null ? RabbitNodes.findLauncher() : rabbitmq, copies);
             queues.add(opened.register(new QueueRounds(peer.servers().label(), peer)));
+        } else if (!withoutPeers) {
+            for (KafkaQueue.Polls polls : drains ? kafkaPolls : List.of(KafkaQueue.Polls.ABOUT_500)) {
+                WorkQueue peer = new KafkaQueue(classPath("kafka"), copies, polls, overlaps);
+                queues.add(opened.register(
+                        new QueueRounds(drains ? "Kafka, " + polls.name().toLowerCase(Locale.ROOT) : "Kafka", peer)));
+            }
         }
         if (valkey != null) {
             require(variant(workload).equals("drain"), "--valkey needs --works drain, without options that vary it");
@@ -92,9 +94,8 @@ public final class QueueBenchmark extends Benchmark {
             // A server gains speed after its restart, so only equal backlogs compare.
             boolean restarts = backlog == Backlog.DISK && !turn.isWarmUp();
             int messages = warmUp == 0 || restarts ? maxMessages : (int) Math.min(maxMessages, fitting);
-            Map<String, Double> figures = drains
-                    ? queue.drain("drain", messages, restarts ? Duration.ofSeconds(pause) : null)
-                    : queue.send("send", messages);
+            Map<String, Double> figures =
+                    drains ? queue.drain("drain", messages, restarts) : queue.send("send", messages);
             if (turn.isWarmUp()) {
                 rates.put(queue, Runner.rateOf(figures));
             }
@@ -107,7 +108,6 @@ public final class QueueBenchmark extends Benchmark {
         boolean others = clients.contains(PharosQueue.Client.STARTER) || clients.contains(PharosQueue.Client.GRPC);
         return workload
                 + (backlog == Backlog.DISK ? ", disk" : "")
-                + (pause == DEFAULT_PAUSE ? "" : ", pause " + pause)
                 + (overlaps ? ", overlap" : "")
                 + (copies > 1 ? ", " + copies + " copies" : "")
                 + (others ? ", other clients" : "");

@@ -48,14 +48,14 @@ final class QueueRounds implements Subject, Closeable {
     /**
      * Fills the queue and drains it. Fails unless both the workers and the servers count every message as acknowledged.
      *
-     * @param pauseAfterRestart null for no restart in between
+     * @param restarts whether the server restarts with an empty page cache in between. The workers start at its first response
      */
-    Map<String, Double> drain(String name, int messages, @Nullable Duration pauseAfterRestart) throws IOException {
+    Map<String, Double> drain(String name, int messages, boolean restarts) throws IOException {
         ProduceLoad.LARGE.run(queue.servers(), List.of(WorkQueue.TOPIC), messages);
-        if (pauseAfterRestart != null) {
+        long startNanos = 0;
+        if (restarts) {
             closeWorkers();
-            queue.restartCold();
-            Machine.pause(pauseAfterRestart);
+            startNanos = queue.restartCold();
         } else {
             // Keeps the writeback of the backlog out of the measurement.
             Processes.run("sync");
@@ -68,6 +68,9 @@ final class QueueRounds implements Subject, Closeable {
         workers.drain(tally);
         Map<String, Double> figures = new HashMap<>(meter.stop(name, messages));
         figures.putAll(tally.figures(name));
+        if (restarts) {
+            figures.put(name + ": seconds from the start", (System.nanoTime() - startNanos) / 1e9);
+        }
         workers.rest();
         awaitEmpty(label, queue::backlog);
         return figures;

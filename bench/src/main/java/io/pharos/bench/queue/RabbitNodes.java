@@ -127,12 +127,14 @@ final class RabbitNodes implements AutoCloseable {
     }
 
     /** Restarts the first node with none of its files in the page cache. */
-    void restartCold() throws IOException {
+    long restartCold() throws IOException {
         nodes.get(0).destroy();
         nodes.get(0).onExit().join();
         Machine.evict(home.resolve("data0"));
+        long startNanos = System.nanoTime();
         nodes.set(0, start(0));
         awaitNode(0);
+        return startNanos;
     }
 
     @Override

@@ -197,8 +197,8 @@ final class RabbitQueue implements WorkQueue, ProduceTarget {
     }
 
     @Override
-    public void restartCold() throws IOException {
-        nodes.restartCold();
+    public long restartCold() throws IOException {
+        return nodes.restartCold();
     }
 
     @Override

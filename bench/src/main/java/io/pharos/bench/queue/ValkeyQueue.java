@@ -152,7 +152,7 @@ final class ValkeyQueue implements WorkQueue, ProduceTarget {
     }
 
     @Override
-    public void restartCold() throws IOException {
+    public long restartCold() throws IOException {
         throw new IOException("Valkey has no backlog on disk, because it reads all messages into memory at its start");
     }
 

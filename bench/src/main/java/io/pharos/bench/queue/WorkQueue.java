@@ -42,7 +42,7 @@ interface WorkQueue extends AutoCloseable {
     long backlog() throws IOException;
 
     /** Stops the server that delivers, drops its files from the page cache, and starts it again. */
-    void restartCold() throws IOException;
+    long restartCold() throws IOException;
 
     @Override
     default void close() throws IOException {

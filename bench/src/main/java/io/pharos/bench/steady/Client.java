@@ -25,14 +25,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The Java clients of the compared systems. Settings that are not named here have their defaults. */
 enum Client {
-    KAFKA,
-    NATS,
-    PHAROS,
+    KAFKA("Kafka"),
+    NATS("NATS"),
+    PHAROS("Pharos"),
+    /** Pharos with the same linger time as Kafka. */
+    PHAROS_LINGER("Pharos, linger"),
     /** Pharos with a pop listener. */
-    PHAROS_POP;
+    PHAROS_POP("Pharos, pop");
+
+    private static final Duration LINGER = Duration.ofMillis(1);
 
     /** Like a commit of offsets, one acknowledgment to NATS covers all earlier messages. */
     private static final int MESSAGES_PER_NATS_ACK = 500;
+
+    final String label;
+
+    Client(String label) {
+        this.label = label;
+    }
 
     /** A running consumer. */
     interface Listener {
@@ -41,10 +51,17 @@ enum Client {
 
     Sender sender(String address, String topic) throws IOException, InterruptedException {
         return switch (this) {
-            case KAFKA -> KafkaSystem.sender(address, List.of(topic), List.of(), Map.of("linger.ms", 1));
+            case KAFKA ->
+                KafkaSystem.sender(address, List.of(topic), List.of(), Map.of("linger.ms", LINGER.toMillis()));
             case NATS -> natsSender(Nats.connect(address), topic);
-            case PHAROS, PHAROS_POP ->
-                PharosSystem.sender(PharosClient.connect(address).producer().start(), List.of(topic), List.of());
+            case PHAROS, PHAROS_LINGER, PHAROS_POP ->
+                PharosSystem.sender(
+                        PharosClient.connect(address)
+                                .producer()
+                                .linger(this == PHAROS_LINGER ? LINGER : Duration.ZERO)
+                                .start(),
+                        List.of(topic),
+                        List.of());
         };
     }
 
@@ -54,7 +71,8 @@ enum Client {
         return switch (this) {
             case KAFKA -> poll(KafkaSystem.receiver(address, topic, group), bodies);
             case NATS -> natsListener(Nats.connect(address), topic, group, bodies);
-            case PHAROS, PHAROS_POP -> pharosListener(PharosClient.connect(address), topic, group, bodies);
+            case PHAROS, PHAROS_LINGER, PHAROS_POP ->
+                pharosListener(PharosClient.connect(address), topic, group, bodies);
         };
     }
 

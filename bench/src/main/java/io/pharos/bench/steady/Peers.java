@@ -29,7 +29,7 @@ final class Peers {
                 "log.retention.check.interval.ms=10000");
         KafkaSystem kafka = opened.register(new KafkaSystem(classPath, replicas, deletes ? retention : List.of()));
         kafka.createTopics(List.of(Servers.TOPIC), Servers.QUEUES);
-        return new Servers(kafka.label(), Client.KAFKA, kafka.address(), kafka.serverPids(), List.of());
+        return new Servers(Client.KAFKA, kafka.address(), kafka.serverPids(), List.of());
     }
 
     /** The topic is one stream, which has no partitions. */
@@ -44,7 +44,8 @@ final class Peers {
                 home.resolve("out.log"));
         opened.register(() -> Processes.kill(server));
         String address = "nats://127.0.0.1:" + port;
-        try (Connection connection = Nats.connect(address)) {
+        try {
+            Connection connection = Nats.connect(address);
             connection
                     .jetStreamManagement()
                     .addStream(StreamConfiguration.builder()
@@ -52,6 +53,7 @@ final class Peers {
                             .storageType(StorageType.File)
                             .maxBytes(deletes ? KEPT_BYTES : -1)
                             .build());
+            connection.close();
         } catch (JetStreamApiException refused) {
             throw new IOException("NATS has not created the stream", refused);
         } catch (InterruptedException stopped) {
@@ -59,6 +61,6 @@ final class Peers {
             throw new IOException("interrupted", stopped);
         }
         URI metrics = URI.create("http://127.0.0.1:" + monitoring + "/jsz?consumers=true");
-        return new Servers("NATS", Client.NATS, address, List.of(server.pid()), List.of(metrics));
+        return new Servers(Client.NATS, address, List.of(server.pid()), List.of(metrics));
     }
 }

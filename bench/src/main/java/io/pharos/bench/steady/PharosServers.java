@@ -92,19 +92,18 @@ final class PharosServers {
     }
 
     /** Lite topics fill the heap of 4 GiB, at about 110 bytes for each. */
-    Servers startWithLargeHeap(int liteTopics) throws IOException {
+    Servers startWithLargeHeap(Client client, int liteTopics) throws IOException {
         PharosSystem pharos = opened.register(new PharosSystem(launcher, settings, List.of("-Xms4g", "-Xmx4g")));
         try (BlockingConnection broker = new BlockingConnection(pharos.broker().port())) {
             broker.callChecked(LiteWorkloads.createTopic());
             broker.sendAll(liteTopics, LiteWorkloads::sendRequest);
         }
-        return serversOf(pharos, Client.PHAROS);
+        return serversOf(pharos, client);
     }
 
     private Servers serversOf(PharosSystem pharos, Client client) throws IOException {
         pharos.createTopics(List.of(Servers.TOPIC), Servers.QUEUES);
         return new Servers(
-                client == Client.PHAROS_POP ? "Pharos, pop" : "Pharos",
                 client,
                 pharos.address(),
                 pharos.serverPids(),

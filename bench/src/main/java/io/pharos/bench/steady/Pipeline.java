@@ -61,7 +61,7 @@ final class Pipeline implements Subject {
 
     @Override
     public String label() {
-        return servers.label();
+        return servers.client().label;
     }
 
     @Override

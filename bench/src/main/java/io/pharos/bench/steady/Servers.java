@@ -9,7 +9,7 @@ import java.util.List;
  * @param pids the first is the broker that the clients use
  * @param metrics what a monitoring system would fetch
  */
-record Servers(String label, Client client, String address, List<Long> pids, List<URI> metrics) {
+record Servers(Client client, String address, List<Long> pids, List<URI> metrics) {
     static final String TOPIC = "steady";
     static final int QUEUES = 16;
 }

@@ -1,6 +1,7 @@
 package io.pharos.bench.steady;
 
 import com.google.common.io.Closer;
+import io.pharos.bench.process.Machine;
 import io.pharos.bench.process.Processes;
 import io.pharos.bench.runner.Benchmark;
 import io.pharos.bench.runner.Runner;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Option;
 @Command(name = "steady", description = "Latency and the highest sustained rate, beside Kafka and NATS JetStream.")
 public final class SteadyBenchmark extends Benchmark {
     private static final int BACKLOG_MESSAGES = 1_000_000;
+    private static final int MAX_MIB_PER_SECOND = 1_000;
 
     @Option(names = "--clients", split = ",", description = "the systems: ${COMPLETION-CANDIDATES}")
     private List<Client> clients = List.of(Client.values());
@@ -43,11 +45,12 @@ public final class SteadyBenchmark extends Benchmark {
     protected void run(String workload, Runner runner, Closer opened) throws IOException {
         require(rate > 0, "--rate must be at least 1");
         List<Client> compared = clients.stream()
-                .filter(client -> !withoutPeers || client == Client.PHAROS || client == Client.PHAROS_POP)
+                .filter(client -> !withoutPeers || (client != Client.KAFKA && client != Client.NATS))
                 .filter(client -> switch (workload) {
-                    case "tail", "highest_rate" -> true;
-                    case "large_heap" -> client == Client.PHAROS;
-                    default -> client == Client.PHAROS || client == Client.KAFKA;
+                    case "tail" -> true;
+                    case "highest_rate" -> client != Client.PHAROS_LINGER;
+                    case "large_heap" -> client == Client.PHAROS || client == Client.PHAROS_LINGER;
+                    default -> client != Client.NATS && client != Client.PHAROS_POP;
                 })
                 .toList();
         if (workload.equals("highest_rate")) {
@@ -76,10 +79,10 @@ public final class SteadyBenchmark extends Benchmark {
         return switch (client) {
             case KAFKA -> Peers.kafka(classPath("kafka"), replicas, deletes, opened);
             case NATS -> Peers.nats(nats, deletes, opened);
-            case PHAROS, PHAROS_POP -> {
+            case PHAROS, PHAROS_LINGER, PHAROS_POP -> {
                 PharosServers pharos = new PharosServers(pharos(), opened);
                 yield workload.equals("large_heap")
-                        ? pharos.startWithLargeHeap(liteTopics)
+                        ? pharos.startWithLargeHeap(client, liteTopics)
                         : (deletes ? pharos.deletingFor(time) : pharos).start(client, replicas);
             }
         };
@@ -90,8 +93,9 @@ public final class SteadyBenchmark extends Benchmark {
         for (Client client : compared) {
             pipelines.add(new Pipeline(start("highest_rate", client, Duration.ZERO, opened), false, opened));
         }
-        runner.compare("highest_rate", pipelines, WarmUp.untilSteady(runner.seconds(), warmUp), (pipeline, turn) -> {
+        runner.compare("highest_rate", pipelines, WarmUp.seconds(warmUp), (pipeline, turn) -> {
             Processes.run("sync");
+            Machine.touchFreeMemory(runner.seconds() * MAX_MIB_PER_SECOND);
             return pipeline.send(0, turn.time());
         });
     }

@@ -102,18 +102,20 @@ public final class KafkaSystem implements MessagingSystem {
                             .size()
                     < nodes.size()) {
                 Machine.requireInTime(start, "Kafka's nodes did not start; see " + home);
-                Machine.pause(Duration.ofMillis(250));
+                Machine.pause(Duration.ofMillis(50));
             }
         }
     }
 
     @Override
-    public void restartCold() throws IOException {
+    public long restartCold() throws IOException {
         nodes.get(0).destroy();
         nodes.get(0).onExit().join();
         Machine.evict(store());
+        long startNanos = System.nanoTime();
         nodes.set(0, start(1));
         awaitNodes();
+        return startNanos;
     }
 
     @Override

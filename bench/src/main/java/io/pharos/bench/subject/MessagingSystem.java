@@ -43,6 +43,6 @@ public interface MessagingSystem extends ProduceTarget {
     /** The directory with the first broker's messages and indexes. */
     Path store();
 
-    /** Stops the broker, drops its files from the page cache, and starts it again. */
-    void restartCold() throws IOException;
+    /** Stops the broker, drops its files from the page cache, and starts it again. Returns the {@link System#nanoTime} of that start. */
+    long restartCold() throws IOException;
 }

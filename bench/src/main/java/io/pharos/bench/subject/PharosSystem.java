@@ -133,13 +133,15 @@ public final class PharosSystem implements MessagingSystem {
     }
 
     @Override
-    public void restartCold() throws IOException {
+    public long restartCold() throws IOException {
         ProcessHandle.of(broker.pid()).ifPresent(process -> {
             process.destroy();
             process.onExit().join();
         });
         Machine.evict(store());
+        long startNanos = System.nanoTime();
         restartBroker(Map.of());
+        return startNanos;
     }
 
     @Override
