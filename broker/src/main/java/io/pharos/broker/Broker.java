@@ -19,8 +19,6 @@ import io.pharos.broker.registration.internal.feature.RegistrationFeature;
 import io.pharos.broker.replica.internal.feature.ReplicationFeature;
 import io.pharos.broker.replication.internal.Promotion;
 import io.pharos.broker.settings.internal.LiveConfig;
-import io.pharos.broker.stats.Statistics;
-import io.pharos.broker.stats.internal.feature.StatisticsFeature;
 import io.pharos.broker.storage.internal.feature.StorageFeature;
 import io.pharos.broker.tier.internal.PendingRestore;
 import io.pharos.remoting.LogLimiter;
@@ -32,7 +30,6 @@ import io.pharos.server.access.Planes;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
 import io.pharos.server.tls.internal.CertificateExpiry;
-import io.pharos.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,17 +126,11 @@ public final class Broker implements AutoCloseable {
         features.start();
         exporter = threads.startExporter(config.get());
         threads.vitals().serving(readiness(storage), List.of(new Pulse("an event loop", server::turn, PULSE_TIMEOUT)));
-        warmUp = startWarmUp(storage.store());
-    }
-
-    private WarmUp startWarmUp(MessageStore store) {
-        WarmUp started = new WarmUp(
-                threads.timer(), this::wantsWarmUp, store::logEnd, new ScratchBroker(config.get(), threads.clock()));
-        if (config.get().get(ReplicationKeys.START_WARM_UP)) {
-            Statistics statistics = features.feature(StatisticsFeature.class).statistics();
-            started.brokerStarted(store.logEnd() - store.logStart(), statistics::messagesServed);
-        }
-        return started;
+        warmUp = new WarmUp(
+                threads.timer(),
+                this::wantsWarmUp,
+                storage.store()::logEnd,
+                new ScratchBroker(config.get(), threads.clock()));
     }
 
     /** Only a controller promotes a slave without a restart. */

@@ -41,42 +41,33 @@ final class ScratchBroker implements WarmUp.Work {
     }
 
     @Override
-    public void run(WarmUp.Load load, BooleanSupplier continues) throws IOException {
+    public void run(BooleanSupplier continues) throws IOException {
         Runtime jvm = Runtime.getRuntime();
         if (jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2
                 || Files.getFileStore(real.configFolder()).getUsableSpace() < MIN_FREE_DISK_BYTES) {
             throw new IOException("it needs half of the heap, and 4 GiB on the disk");
         }
-        serve(load, continues);
+        serve(continues);
     }
 
     /** Runs the load, whatever room there is. */
-    void serve(WarmUp.Load load, BooleanSupplier continues) throws IOException {
+    void serve(BooleanSupplier continues) throws IOException {
         String secret = real.get(ServerKeys.AUTHENTICATION) ? UUID.randomUUID().toString() : null;
         try {
-            if (load == WarmUp.Load.TRAFFIC) {
-                startAndRun(ScratchLoad::traffic, secret, continues);
-            } else {
-                startAndRun(ScratchLoad::storeBacklog, secret, continues);
-                startAndRun(ScratchLoad::drainBacklog, secret, continues);
-            }
+            startAndRun(secret, continues);
         } finally {
             removeFiles();
         }
     }
 
-    private interface Step {
-        void run(ScratchLoad load) throws IOException;
-    }
-
-    private void startAndRun(Step step, @Nullable String secret, BooleanSupplier continues) throws IOException {
+    private void startAndRun(@Nullable String secret, BooleanSupplier continues) throws IOException {
         if (continues.getAsBoolean()) {
             BrokerConfig config = config(secret);
             Credential user = secret == null ? null : new Credential(NAME, secret);
             ScratchThreads.run(() -> {
                 try (Broker broker = Broker.start(config, BrokerThreads.start(config, clock), List.of());
                         ScratchLoad load = new ScratchLoad(broker.port(), user, clock, continues)) {
-                    step.run(load);
+                    load.traffic();
                 }
                 return true;
             });

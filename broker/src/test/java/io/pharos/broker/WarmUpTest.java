@@ -16,14 +16,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class WarmUpTest {
@@ -33,14 +32,7 @@ class WarmUpTest {
     private final List<BooleanSupplier> runs = new CopyOnWriteArrayList<>();
     private volatile boolean isSlave = true;
     private long logEnd;
-    private volatile long messagesServed;
-    private final List<WarmUp.Load> loads = new CopyOnWriteArrayList<>();
-    private final Semaphore mayEnd = new Semaphore(2);
-    private final WarmUp warmUp = new WarmUp(timer, () -> isSlave, () -> logEnd, (load, continues) -> {
-        loads.add(load);
-        runs.add(continues);
-        mayEnd.acquireUninterruptibly();
-    });
+    private final WarmUp warmUp = new WarmUp(timer, () -> isSlave, () -> logEnd, runs::add);
 
     @AfterEach
     void close() {
@@ -73,50 +65,12 @@ class WarmUpTest {
         isSlave = false;
         assertThat(runs.get(0).getAsBoolean()).isFalse();
         warmUp.close();
-        assertThat(loads).containsExactly(WarmUp.Load.TRAFFIC);
-    }
-
-    @Test
-    void brokerWithFewMessagesStartsNone() {
-        warmUp.brokerStarted(WarmUp.BACKLOG_BYTES - 1, () -> 0);
-        warmUp.close();
-
-        assertThat(runs).isEmpty();
-    }
-
-    @Test
-    void brokerWithABacklogWarmsUpUntilItsClientsKeepItBusy() {
-        warmUp.brokerStarted(WarmUp.BACKLOG_BYTES, () -> messagesServed);
-        await().until(() -> !runs.isEmpty());
-        assertThat(loads).containsExactly(WarmUp.Load.BACKLOG);
-
-        messagesServed = WarmUp.BUSY_MESSAGES - 1;
-        assertThat(runs.get(0).getAsBoolean()).isTrue();
-        messagesServed = WarmUp.BUSY_MESSAGES;
-        assertThat(runs.get(0).getAsBoolean()).isFalse();
-    }
-
-    @Test
-    void warmUpOfASlaveWaitsForThatOfItsStart() {
-        mayEnd.drainPermits();
-        warmUp.brokerStarted(WarmUp.BACKLOG_BYTES, () -> 0);
-        replicate(BUSY, BUSY, BUSY);
-        await().until(() -> !runs.isEmpty());
-        List<WarmUp.Load> during = List.copyOf(loads);
-
-        mayEnd.release(2);
-        await().pollInSameThread().until(() -> {
-            replicate(BUSY);
-            return loads.size() == 2;
-        });
-        assertThat(during).containsExactly(WarmUp.Load.BACKLOG);
-        assertThat(loads).containsExactly(WarmUp.Load.BACKLOG, WarmUp.Load.TRAFFIC);
+        assertThat(runs).hasSize(1);
     }
 
     @ParameterizedTest
-    @CsvSource({"TRAFFIC, false, 4", "TRAFFIC, true, 4", "BACKLOG, false, 300", "BACKLOG, true, 300"})
-    void scratchBrokerServesItsLoadAndLeavesNoFile(WarmUp.Load load, boolean isSecured, int steps, @TempDir Path root)
-            throws Exception {
+    @ValueSource(booleans = {false, true})
+    void scratchBrokerServesItsLoadAndLeavesNoFile(boolean isSecured, @TempDir Path root) throws Exception {
         BrokerConfig real = BrokerConfig.reader()
                 .flags(Map.of(
                         "storePathRootDir", root.toString(), "authenticationEnabled", Boolean.toString(isSecured)))
@@ -140,13 +94,13 @@ class WarmUpTest {
         lines.start();
         log.addAppender(lines);
         try {
-            scratch.serve(load, () -> rounds.incrementAndGet() <= steps);
+            scratch.serve(() -> rounds.incrementAndGet() <= 4);
         } finally {
             log.detachAppender(lines);
         }
         assertThat(isScratch).as("the log can tell its lines from real ones").containsOnly(true);
 
-        assertThat(rounds).hasValueGreaterThan(steps);
+        assertThat(rounds).hasValueGreaterThan(4);
         assertThat(root.resolve("warm-up")).doesNotExist();
     }
 }

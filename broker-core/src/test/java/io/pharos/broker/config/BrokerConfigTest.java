@@ -169,7 +169,6 @@ class BrokerConfigTest {
                         slaveTimeout=3000
                         slaveWarmUpEnable=true
                         startAcceptSendRequestTimeStamp=0
-                        startWarmUpEnable=true
                         storePathCommitLog=/home/mq/store/commitlog
                         storePathRootDir=/home/mq/store
                         storeType=default

@@ -52,11 +52,8 @@ public final class ReplicationKeys {
             true,
             Use.LIVE,
             "A slave of a busy group under a controller runs a master's code once on a scratch store.");
-    public static final ConfigKey<Boolean> START_WARM_UP = flag(
-            "startWarmUpEnable",
-            true,
-            Use.START,
-            "A broker that starts with 64 MiB of messages runs the code for reads on a scratch store, until it is busy.");
+    public static final ConfigKey<Boolean> START_WARM_UP =
+            flag("startWarmUpEnable", true, Use.NONE, "A broker does not warm up at its start.");
     public static final ConfigKey<String> HA_ALLOW = text(
             "haAllow",
             "",

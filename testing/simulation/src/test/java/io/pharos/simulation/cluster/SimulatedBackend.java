@@ -60,7 +60,6 @@ public final class SimulatedBackend implements Backend {
                 "maxHashSlotNum=1000",
                 "maxIndexNum=40000",
                 // Warming up only serves the JIT compiler.
-                "slaveWarmUpEnable=false",
-                "startWarmUpEnable=false");
+                "slaveWarmUpEnable=false");
     }
 }
