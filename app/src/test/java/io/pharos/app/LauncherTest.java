@@ -65,6 +65,22 @@ class LauncherTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "2047m, '', Serial",
+        "2048m, '', G1",
+        "4g, -Xmx1g, Serial",
+        "1g, -XX:MaxHeapSize=4294967296, G1",
+        "4g, -XX:+UseSerialGC, Serial"
+    })
+    void theHeapSizeChoosesTheCollector(String heap, String options, String collector) throws Exception {
+        Process process = run(Map.of("SHOW_OPTIONS", "1", "PHAROS_HEAP", heap, "PHAROS_JAVA_OPTS", options));
+
+        assertThat(process.inputReader().readLine().split(" ", -1))
+                .filteredOn(option -> option.matches("-XX:\\+Use.*GC"))
+                .containsExactly("-XX:+Use" + collector + "GC");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"512", "1GB", "1.5g"})
     void anUnreadableHeapSizeIsRefusedWithItsForm(String size) throws Exception {
         Process process = run(Map.of("SHOW_OPTIONS", "1", "PHAROS_HEAP", size));
