@@ -38,7 +38,7 @@ class GuaranteesTest {
     @Test
     void namedTestsRunOnEveryChange() throws IOException {
         List<Path> sources = new ArrayList<>();
-        try (Stream<Path> modules = Stream.concat(Files.list(HOME), Files.list(HOME.resolve("testing")))) {
+        try (Stream<Path> modules = Files.walk(HOME, 2)) {
             for (Path tests : modules.map(module -> module.resolve("src/test/java"))
                     .filter(Files::exists)
                     .toList()) {
