@@ -109,6 +109,11 @@ public final class Topic {
         }
     }
 
+    /** Such a topic can have slots without a reader that asks for order, as after a resize while a broker group was away. */
+    public boolean hasMovedKeys() {
+        return hasMovedKeys;
+    }
+
     /** Whether its keys may follow slots, and no longer its route. A group with order per key then waits for moved keys. */
     public boolean hasSlots() {
         return slotsSince < Long.MAX_VALUE;

@@ -76,11 +76,11 @@ public final class PullSteps {
     /** A broker that has just restarted does not know which groups are orderly, so any may wait briefly for moved keys. */
     private static RawPullConsumer.Pulled pullPastBarrier(
             World world, Group group, Member member, Queue queue, int max) {
-        boolean hasSlots = world.model.topic(queue.ref().topic()).hasSlots();
+        boolean hasMovedKeys = world.model.topic(queue.ref().topic()).hasMovedKeys();
         return Patience.retry(failure -> failure instanceof Disagreement ? Patience.LONG : Duration.ZERO, () -> {
             RawPullConsumer.Pulled pulled = world.client(member).pull(queue.ref(), max);
             Rule.PULL.check(
-                    !hasSlots
+                    !hasMovedKeys
                             || !pulled.deliveries().isEmpty()
                             || pulled.from() >= queue.end()
                             || mayWait(world, group, queue, pulled),

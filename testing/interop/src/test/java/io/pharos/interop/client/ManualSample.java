@@ -10,6 +10,7 @@ import io.pharos.junit.PharosExtension;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /** The base of a compiled sample of the manual: the variables and methods that samples leave to the reader. */
@@ -28,6 +29,7 @@ public abstract class ManualSample {
     public final Instant deadline = Instant.EPOCH;
     public final OpenTelemetry openTelemetry = OpenTelemetry.noop();
     public final Clock clock = Clock.systemUTC();
+    public final CountDownLatch retried = new CountDownLatch(1);
     public volatile boolean running = true;
     public PharosClient client;
     public Producer producer;
