@@ -79,6 +79,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private @Nullable InboundThrottle throttle;
     private boolean hidesPeer;
     private int inFlight;
+    private int turnBytes;
     private boolean reading;
     private boolean paused;
     private boolean finishing;
@@ -183,6 +184,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         reading = false;
+        turnBytes = 0;
         output.flush(ctx);
     }
 
@@ -238,6 +240,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (draining) {
             return !isPausedByHandler();
         }
+        if (ReadPause.endsTurn(turnBytes)) {
+            readPause().yieldTurn();
+        }
         if (backlog.isFull()) {
             updateAutoRead();
         }
@@ -269,6 +274,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (inLoop() && reading) {
             end(run);
             if (response != null) {
+                turnBytes += lent == null ? response.body().remaining() : lent.bytes();
                 output.add(attached(), response, lent);
             }
         } else {

@@ -22,6 +22,9 @@ final class ReadPause {
     /** A rejection costs the event loop about 50 microseconds, so a connection can use a few percent of it. */
     private static final int REJECTIONS_PER_SECOND = 500;
 
+    /** Copying this much to a socket takes a fraction of a millisecond. */
+    private static final int MAX_RESPONSE_BYTES_PER_TURN = 128 * 1024;
+
     private final ConnectionHandler connection;
     private final FrameAssembler assembler;
     private final Channel channel;
@@ -51,6 +54,22 @@ final class ReadPause {
 
     /** Starts a pause, or replaces the condition of the current one. */
     void start(BooleanSupplier next) {
+        start(next, POLL_MILLIS);
+    }
+
+    /** Whether a connection that was sent this much in one turn of the event loop must let the others go first. */
+    static boolean endsTurn(int responseBytes) {
+        return responseBytes >= MAX_RESPONSE_BYTES_PER_TURN;
+    }
+
+    /** Pauses until the event loop's next turn, so that a backlog's reader does not delay the other connections. */
+    void yieldTurn() {
+        if (!isActive()) {
+            start(() -> false, 0);
+        }
+    }
+
+    private void start(BooleanSupplier next, long firstPollMillis) {
         boolean wasActive = isActive();
         condition = next;
         if (!wasActive) {
@@ -58,7 +77,7 @@ final class ReadPause {
             if (channel.isActive()) {
                 connection.updateAutoRead();
             }
-            pollLater();
+            pollIn(firstPollMillis);
         }
     }
 
@@ -75,8 +94,8 @@ final class ReadPause {
         closedNanos = shared.clock().monotonicNanos();
     }
 
-    private void pollLater() {
-        var unused = channel.eventLoop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    private void pollIn(long millis) {
+        var unused = channel.eventLoop().schedule(this::poll, millis, TimeUnit.MILLISECONDS);
     }
 
     private void poll() {
@@ -85,7 +104,7 @@ final class ReadPause {
         if (draining && (!assembler.holdsBytes() || now - closedNanos >= MAX_DRAIN_NANOS)) {
             endDraining();
         } else if (condition != null && now - sinceNanos < MAX_NANOS && condition.getAsBoolean()) {
-            pollLater();
+            pollIn(POLL_MILLIS);
         } else if (draining) {
             drain();
         } else if (channel.isActive()) {
