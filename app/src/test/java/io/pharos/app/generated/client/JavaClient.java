@@ -66,6 +66,7 @@ public final class JavaClient implements Producer, AutoCloseable {
         if (producer == null) {
             producer = client().producer()
                     .sendTimeout(Patience.LONG)
+                    .linger(Duration.ofMillis(1))
                     .autoCreateTopics(false)
                     .start();
         }

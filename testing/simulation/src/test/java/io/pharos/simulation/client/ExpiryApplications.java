@@ -14,6 +14,7 @@ import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.scenario.Names;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -57,18 +58,22 @@ final class ExpiryApplications {
                 .startPopping());
         client.repeat(15, () -> {
             try {
-                for (int left = RECEIVES_PER_ROUND; left > 0 && receive(client.history, consumer); left--) {
+                List<PoppedMessage> done = new ArrayList<>();
+                for (int left = RECEIVES_PER_ROUND; left > 0 && receive(client.history, consumer, done); left--) {
                     Time.sleep(0.01);
                 }
+                done.forEach(consumer::ack);
             } catch (PharosException failure) {
                 client.history.note("codes were not received: " + failure.getMessage());
             }
         });
     }
 
-    private static boolean receive(History history, PopConsumer consumer) {
+    /** Acknowledges the messages in {@code done}, and replaces them with those that it has consumed. */
+    private static boolean receive(History history, PopConsumer consumer, List<PoppedMessage> done) {
         double requested = history.now();
-        List<PoppedMessage> messages = consumer.receive(32, INVISIBLE_TIME, Duration.ofSeconds(1));
+        List<PoppedMessage> messages = consumer.ackAndReceive(done, 32, INVISIBLE_TIME, Duration.ofSeconds(1));
+        done.clear();
         for (PoppedMessage popped : messages) {
             ReceivedMessage message = popped.message();
             Code code = history.codes.get(Integer.parseInt(message.text()));
@@ -77,7 +82,7 @@ final class ExpiryApplications {
             }
             if (code.id % 7 != 0) {
                 code.isConsumed = true;
-                consumer.ack(popped);
+                done.add(popped);
             }
         }
         return !messages.isEmpty();
