@@ -3,6 +3,7 @@ package io.pharos.bench.baseline;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.io.Closer;
+import io.pharos.bench.client.EventStream;
 import io.pharos.bench.client.ProduceLoad;
 import io.pharos.bench.load.ClientFrames;
 import io.pharos.bench.process.Machine;
@@ -23,17 +24,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Many ordinary groups, sends with keys to a FIFO topic, which has slots since 1.3, and the first send after a restart. */
+/** Many ordinary groups, sends of JSON events, sends with keys to a FIFO topic, and the first send after a restart. */
 @Command(
         name = "baseline",
-        description = "Ordinary groups, keyed sends and a restart, beside an earlier build. The warm-up is in rounds.")
+        description = "Ordinary groups, sends and a restart, beside an earlier build. The warm-up is in rounds.")
 public final class BaselineBenchmark extends Benchmark {
     private static final String FIFO_TOPIC = "orders";
     private static final ProduceLoad KEYED = new ProduceLoad("produce", 100, 20_000, 1, 1, 10_000);
     private static final int KEYED_MESSAGES = 1_000_000;
-    private static final String RESTARTED_TOPIC = "events";
+    private static final String EVENTS_TOPIC = "events";
+    private static final int EVENTS = 400_000;
 
-    /** Enough that the broker warms up after its start. */
+    /** Enough that Pharos 1.4 warms up after its start. */
     private static final int STORED_MESSAGES = 100_000;
 
     @Option(names = "--baseline", description = "the launcher of the earlier build")
@@ -45,7 +47,7 @@ public final class BaselineBenchmark extends Benchmark {
     private record Build(String label, Path launcher, PharosSystem system) implements Subject {}
 
     public BaselineBenchmark() {
-        super(4, "pull_groups", "pop_groups", "keyed_sends", "first_send");
+        super(4, "pull_groups", "pop_groups", "keyed_sends", "events", "first_send");
     }
 
     @Override
@@ -60,10 +62,19 @@ public final class BaselineBenchmark extends Benchmark {
         WarmUp rounds = WarmUp.rounds(warmUp, runner.seconds());
         if (workload.equals("first_send")) {
             for (Build build : builds) {
-                build.system.createTopic(RESTARTED_TOPIC);
-                ProduceLoad.LARGE.run(build.system, List.of(RESTARTED_TOPIC), STORED_MESSAGES);
+                build.system.createTopic(EVENTS_TOPIC);
+                ProduceLoad.LARGE.run(build.system, List.of(EVENTS_TOPIC), STORED_MESSAGES);
             }
             runner.compare(workload, builds, rounds, (build, turn) -> firstSend(build.system));
+            return;
+        }
+        if (workload.equals("events")) {
+            EventStream events = new EventStream();
+            for (Build build : builds) {
+                build.system.createTopic(EVENTS_TOPIC);
+            }
+            runner.compare(
+                    workload, builds, rounds, (build, turn) -> events.produce(build.system, EVENTS_TOPIC, EVENTS));
             return;
         }
         if (workload.equals("keyed_sends")) {
@@ -102,7 +113,7 @@ public final class BaselineBenchmark extends Benchmark {
     private static Map<String, Double> firstSend(PharosSystem system) throws IOException {
         system.restartCold();
         long start = System.nanoTime();
-        String response = system.broker().call(ClientFrames.send(RESTARTED_TOPIC, 0));
+        String response = system.broker().call(ClientFrames.send(EVENTS_TOPIC, 0));
         long nanos = system.broker().startNanos() + System.nanoTime() - start;
         if (!response.contains("\"code\":0")) {
             throw new IOException("the first send has failed: " + response);

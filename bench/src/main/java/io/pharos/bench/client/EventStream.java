@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Produces and consumes compressed JSON events. Each method returns its figures by name. */
-final class EventStream {
+public final class EventStream {
     static final int BODY_BYTES = 237;
 
     private static final int IN_FLIGHT = 20_000;
@@ -30,7 +30,7 @@ final class EventStream {
             .limit(DISTINCT_EVENTS)
             .toList();
 
-    Map<String, Double> produce(MessagingSystem system, String topic, int messages) {
+    public Map<String, Double> produce(MessagingSystem system, String topic, int messages) {
         Semaphore window = new Semaphore(IN_FLIGHT);
         AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
         Consumer<@Nullable Throwable> callback = failure -> {
@@ -91,11 +91,18 @@ final class EventStream {
         }
     }
 
-    /** Restarts the broker, so that its indexes are on the disk too. Unused parts of sparse files do not count. */
+    /**
+     * Restarts the broker, so that its indexes are on the disk too. Unused parts of sparse files do not count, nor does
+     * the disk reserve, whose size does not depend on the messages.
+     */
     Map<String, Double> diskBytes(MessagingSystem system, long messages) throws IOException {
         system.restartCold();
         String bytes = Processes.run(
-                        "du", "-s", "--block-size=1", system.store().toString())
+                        "du",
+                        "-s",
+                        "--block-size=1",
+                        "--exclude=commitlog.reserve",
+                        system.store().toString())
                 .split("\t", -1)[0];
         return Map.of("JSON events: bytes on disk, with indexes", Double.parseDouble(bytes) / messages);
     }

@@ -2,6 +2,7 @@ package io.pharos.bench.runner;
 
 import com.google.common.io.Closer;
 import io.pharos.bench.results.PageTables;
+import io.pharos.bench.results.PercentileChart;
 import io.pharos.bench.results.Results;
 import io.pharos.bench.subject.Server;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public abstract class Benchmark implements Callable<Integer> {
     @Option(names = "--pharos", description = "the launcher of Pharos's servers")
     private Path launcher = Path.of("pharos");
 
-    @Option(names = "--publish", description = "updates bench/results and the tables of docs/benchmarks.md")
+    @Option(names = "--publish", description = "updates bench/results and the figures of docs/benchmarks.md")
     private boolean publish;
 
     @Spec
@@ -79,6 +80,8 @@ public abstract class Benchmark implements Callable<Integer> {
         if (publish) {
             PageTables tables = new PageTables(root);
             Files.writeString(tables.page(), tables.render());
+            PercentileChart chart = new PercentileChart(root);
+            Files.writeString(chart.file(), chart.render());
         }
         return 0;
     }

@@ -23,6 +23,17 @@ class PageTablesTest {
     }
 
     @Test
+    void chartShowsTheStoredLatencies() throws IOException {
+        PercentileChart chart = new PercentileChart(Path.of(".."));
+        if (Boolean.getBoolean("tables.write")) {
+            Files.writeString(chart.file(), chart.render());
+        }
+        assertThat(Files.readAllLines(chart.file()))
+                .as("regenerate the chart with ./verify --test PageTablesTest -Dtables.write=true")
+                .containsExactlyElementsOf(chart.render().lines().toList());
+    }
+
+    @Test
     void newRoundsReplaceOnlyTheSummaryOfTheirSubject(@TempDir Path root) throws IOException {
         Path file = Files.createDirectories(root.resolve("bench/results")).resolve("b.tsv");
         Files.write(
