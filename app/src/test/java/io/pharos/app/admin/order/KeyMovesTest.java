@@ -57,6 +57,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -496,6 +498,50 @@ class KeyMovesTest {
                 receive.run();
                 return received.contains("2");
             });
+        }
+    }
+
+    /** A pop consumer has left two keys behind, and an orderly listener takes over. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void heldKeysKeepTheirOrderForAListenerThatPulls(boolean endsOrderPerKey) throws Exception {
+        start("-q 1");
+        try (PharosClient client =
+                PharosClient.builder(cluster.addresses()).requestTimeout(LONG).connect()) {
+            var producer = client.producer().sendTimeout(LONG).start();
+            // This key moves from broker-a to broker-b.
+            producer.send(Message.of("orders", "first").withOrderingKey("2"));
+            try (var popping = client.consumer("billing")
+                    .subscribe("orders")
+                    .startFrom(StartPosition.EARLIEST)
+                    .startPopping()) {
+                PoppedMessage first = await().until(() -> popping.receive(1, LONG, BRIEF), found -> !found.isEmpty())
+                        .get(0);
+                cluster.ok("topic update orders -q 2");
+                producer.send(Message.of("orders", "second").withOrderingKey("2"));
+                await().until(() -> popping.receive(1, LONG, BRIEF).isEmpty()
+                        && cluster.run("group describe billing").out().contains("with 1 of the keys"));
+                popping.changeInvisibleTime(first, Duration.ZERO);
+            }
+            if (endsOrderPerKey) {
+                cluster.ok("group update billing --ordered --remove-attribute key.max.inflight");
+            }
+
+            List<String> finished = new CopyOnWriteArrayList<>();
+            AtomicInteger failures = new AtomicInteger();
+            client.consumer("billing")
+                    .subscribe("orders")
+                    .startFrom(StartPosition.EARLIEST)
+                    .localRetryDelay(Duration.ofMillis(100))
+                    .listenInOrder(message -> {
+                        if (message.text().equals("first") && failures.incrementAndGet() < 30) {
+                            throw new IllegalStateException("not yet");
+                        }
+                        finished.add(message.text());
+                    });
+
+            await().until(() -> finished.size() >= 2);
+            assertThat(finished).containsExactly("first", "second");
         }
     }
 

@@ -88,11 +88,18 @@ public final class Barriers {
         return to;
     }
 
+    /** The same for a reader that cannot leave out single keys, and so stops before all messages that may have held ones. */
+    long limitInQueueOrder(GroupQueue queue, long from, long to) {
+        Verdict verdict = verdicts.get(new Reader(queue.topic(), queue.group()));
+        long limit = limit(queue, from, to);
+        return verdict == null ? limit : Math.min(limit, Math.max(from, verdict.firstHeldOffset(queue.queueId())));
+    }
+
     /** A closed barrier is watched from now on. If a reader waits for it, here or at a peer, it is checked often. */
     private boolean isOpen(GroupQueue queue, Cut cut, boolean isAwaited) {
         Verdict verdict = verdicts.computeIfAbsent(
                 new Reader(queue.topic(), queue.group()),
-                reader -> new Verdict(table, KnownProgress.none(reader.topic, reader.group), Set.of()));
+                reader -> new Verdict(table, KnownProgress.none(reader.topic, reader.group)));
         if (verdict.opens(new Place(ownName, queue.queueId()), cut.version())) {
             return true;
         }
@@ -164,11 +171,12 @@ public final class Barriers {
     boolean update(String topic, String group, List<KnownProgress.Report> fresh, Stream<StuckKey> named) {
         Reader reader = new Reader(topic, group);
         Verdict before = requireNonNullElse(
-                verdicts.get(reader), new Verdict(table, KnownProgress.none(topic, group), Set.of()));
+                verdicts.get(reader), new Verdict(table, KnownProgress.none(topic, group)));
         Verdict next = new Verdict(
                 table,
                 before.progress().with(fresh, named, key -> isReleased(topic, key)),
-                fresh.stream().map(KnownProgress.Report::broker).collect(Collectors.toSet()));
+                fresh.stream().map(KnownProgress.Report::broker).collect(Collectors.toSet()),
+                clock.wallMillis());
         synchronized (resets) {
             if (resets.containsKey(reader)) {
                 return false;
@@ -203,7 +211,7 @@ public final class Barriers {
             resets.put(reader, clock.monotonicNanos());
             verdicts.computeIfPresent(
                     reader,
-                    (same, verdict) -> new Verdict(table, verdict.progress().afterReset(), Set.of()));
+                    (same, verdict) -> new Verdict(table, verdict.progress().afterReset()));
         }
     }
 
@@ -247,7 +255,7 @@ public final class Barriers {
 
     void restore(List<KnownProgress> stored) {
         stored.forEach(progress ->
-                verdicts.put(new Reader(progress.topic(), progress.group()), new Verdict(table, progress, Set.of())));
+                verdicts.put(new Reader(progress.topic(), progress.group()), new Verdict(table, progress)));
     }
 
     List<GetSlots.Wait> waitsIn(String topic) {

@@ -4,6 +4,7 @@ import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.ReleaseSlots;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -30,6 +31,9 @@ public record Cut(
     static final Cut NONE = of(new SlotMove(Slots.NONE, Slots.NONE, false, List.of()), "", List.of())
             .opened(List.of());
 
+    /** The default retention. Later, the messages from before a move have probably been deleted. */
+    private static final Duration RECENT = Duration.ofDays(3);
+
     static Cut of(SlotMove move, String broker, List<Long> ends) {
         List<Integer> targets = IntStream.range(0, move.to().queuesUsedOn(broker))
                 .filter(id -> !move.sourcesOf(new Slots.Place(broker, id)).isEmpty())
@@ -40,6 +44,11 @@ public record Cut(
 
     long version() {
         return move.to().version();
+    }
+
+    /** Only after a recent move does a reader wait for an old broker group that is down and that it knows nothing of. */
+    boolean isRecent(long nowMillis) {
+        return nowMillis - version() < RECENT.toMillis();
     }
 
     long endOf(int queueId) {

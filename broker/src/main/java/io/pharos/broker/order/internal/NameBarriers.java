@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * waits by itself, because most have no subscriber for a long time. Nothing is stored. Thread-safe; never blocks.
  */
 public final class NameBarriers implements NameOrder {
-    /** Later, the first message of a new name no longer waits for a former owner that is down. */
-    private static final Duration PATIENCE = Duration.ofDays(3);
-
     /** A poller asks again at once, and a reset must find the barrier closed soon. */
     private static final Duration MEMORY = Duration.ofSeconds(5);
 
@@ -156,7 +153,7 @@ public final class NameBarriers implements NameOrder {
     private Stream<String> formerOwners(Barrier barrier) {
         return table.of(barrier.reader.topic()).stream()
                 .filter(cut ->
-                        cut.version() <= barrier.version && clock.wallMillis() - cut.version() < PATIENCE.toMillis())
+                        cut.version() <= barrier.version && cut.isRecent(clock.wallMillis()))
                 .flatMap(cut -> Stream.of(cut.move().from().ownerOfLiteTopic(barrier.name))
                         .filter(owner -> !owner.isEmpty() && !owner.equals(cut.broker()) && !cut.isReleased(owner)));
     }

@@ -159,11 +159,11 @@ public final class OrderedQueues extends WaitingQueues {
         }
         if (group == null
                 || read.offset() < result.min()
-                || !hasBarrierAhead(read)
+                || !(hasBarrierAhead(read) || barriers.heldKeys(read.topic(), group) != null)
                 || !(read.ordered() || waitsAtBarriers(group))) {
             return null;
         }
-        long limit = barriers.limit(new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());
+        long limit = barriers.limitInQueueOrder(new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());
         if (limit == result.next()) {
             return null;
         }

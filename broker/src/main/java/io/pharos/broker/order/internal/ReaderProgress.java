@@ -97,8 +97,9 @@ public final class ReaderProgress {
     private Progress progressOf(String group, String topic, boolean isAwaited) {
         List<String> lanes = readers.lanesOf(group, topic);
         List<Position> positions = readers.positionsOf(group, lanes, topic);
-        boolean hasKeys = lanes.size() == 1 && readers.queues().hasOrderPerKey(group);
         boolean holdsKeys = barriers.heldKeys(topic, group) != null;
+        // Keys that are held must be followed to their end, even if the group has since given up order per key.
+        boolean hasKeys = holdsKeys || (lanes.size() == 1 && readers.queues().hasOrderPerKey(group));
         List<Long> stages = new ArrayList<>();
         List<Long> partialStages = new ArrayList<>();
         List<StuckKey> stuck = new ArrayList<>();
@@ -126,7 +127,7 @@ public final class ReaderProgress {
         barriers.stuckKeys(topic, group).stream()
                 .filter(key -> !key.broker().equals(ownName))
                 .forEach(stuck::add);
-        return new Progress(group, stages, hasKeys || holdsKeys ? partialStages : List.of(), stuck);
+        return new Progress(group, stages, hasKeys ? partialStages : List.of(), stuck);
     }
 
     /** A result stays true while messages are finished, because it may name more keys than are left. */
@@ -163,30 +164,29 @@ public final class ReaderProgress {
         }
         for (Progress own : report(request)) {
             String group = own.group();
-            boolean hasKeys = readers.queues().hasOrderPerKey(group);
             List<KnownProgress.Report> reports = new ArrayList<>();
             List<StuckKey> stuck = new ArrayList<>(own.stuck());
-            reports.add(reportOf(ownName, request.version(), own, hasKeys));
+            reports.add(reportOf(ownName, request.version(), own));
             round.answers()
                     .forEach((broker, answer) -> answer.progress().stream()
                             .filter(progress -> progress.group().equals(group))
                             .forEach(progress -> {
-                                reports.add(reportOf(broker, answer.version(), progress, hasKeys));
+                                reports.add(reportOf(broker, answer.version(), progress));
                                 stuck.addAll(progress.stuck());
                             }));
-            if (barriers.update(topic, group, reports, hasKeys ? stuck.stream() : Stream.empty())) {
+            if (barriers.update(topic, group, reports, stuck.stream())) {
                 keys.released(group, topic);
             }
         }
     }
 
-    private static KnownProgress.Report reportOf(String broker, long version, Progress progress, boolean hasKeys) {
+    private static KnownProgress.Report reportOf(String broker, long version, Progress progress) {
         return new KnownProgress.Report(
                 broker,
                 version,
-                hasKeys && !progress.partialStages().isEmpty() ? progress.partialStages() : progress.stages(),
+                progress.partialStages().isEmpty() ? progress.stages() : progress.partialStages(),
                 progress.stuck().stream()
-                        .filter(key -> hasKeys && key.broker().equals(broker))
+                        .filter(key -> key.broker().equals(broker))
                         .toList());
     }
 

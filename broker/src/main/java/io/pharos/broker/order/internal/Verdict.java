@@ -19,21 +19,27 @@ final class Verdict implements HeldKeys {
     private final CutTable table;
     private final KnownProgress progress;
     private final Set<String> responding;
+    private final long checkedMillis;
     private final Map<Barrier, Optional<Place>> blockers = new ConcurrentHashMap<>();
 
     private volatile @Nullable Map<Long, Long> heldFrom;
 
     private record Barrier(Place queue, long version) {}
 
-    /** Without a {@code responding} broker group, no exchange has checked the progress yet, and all barriers are closed. */
-    Verdict(CutTable table, KnownProgress progress, Set<String> responding) {
+    /** No exchange has checked the progress yet, so all barriers are closed. */
+    Verdict(CutTable table, KnownProgress progress) {
+        this(table, progress, Set.of(), 0);
+    }
+
+    Verdict(CutTable table, KnownProgress progress, Set<String> responding, long checkedMillis) {
+        this.checkedMillis = checkedMillis;
         this.table = table;
         this.progress = progress;
         this.responding = responding;
     }
 
     Verdict with(KnownProgress other) {
-        return new Verdict(table, other, responding);
+        return new Verdict(table, other, responding, checkedMillis);
     }
 
     KnownProgress progress() {
@@ -69,7 +75,7 @@ final class Verdict implements HeldKeys {
                             && stageAt(source) < 2 * cut.version() + (late.contains(source) ? 1 : 0)) {
                         return source;
                     }
-                    if (cut.isReleased(source.broker())) {
+                    if (cut.isReleased(source.broker()) || isGone(source, cut)) {
                         targets.add(source);
                     }
                 }
@@ -79,7 +85,14 @@ final class Verdict implements HeldKeys {
     }
 
     private boolean waitsFor(Place source, Cut cut) {
-        return !cut.isReleased(source.broker()) || hasReturned(source, cut);
+        return (!cut.isReleased(source.broker()) || hasReturned(source, cut)) && !isGone(source, cut);
+    }
+
+    /** An operator may have disposed of a broker group without a drain, which must not stop new groups and replays for ever. */
+    private boolean isGone(Place source, Cut cut) {
+        return !cut.isRecent(checkedMillis)
+                && progress.reportOf(source.broker()).isEmpty()
+                && table.latest(progress.topic()).move().to().queuesUsedOn(source.broker()) == 0;
     }
 
     /** Whether a drained group has had slots again, so that a reset or a new group waits for it. At stage 0 it has no record of any move. */
@@ -129,6 +142,16 @@ final class Verdict implements HeldKeys {
             heldFrom = found;
         }
         return known;
+    }
+
+    /** The offset of a queue from which on its messages may have held keys. */
+    long firstHeldOffset(int queueId) {
+        long version = heldFrom().values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+        return table.of(progress.topic()).stream()
+                .filter(cut -> cut.version() >= version && cut.isTarget(queueId))
+                .mapToLong(cut -> cut.endOf(queueId))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
     }
 
     @Override

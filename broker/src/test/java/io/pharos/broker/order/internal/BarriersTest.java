@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,12 @@ class BarriersTest {
 
     private final CutTable table = new CutTable();
 
+    private static ManualClock clockAtMove() {
+        ManualClock clock = new ManualClock();
+        clock.jumpWallTo(MOVE.to().version());
+        return clock;
+    }
+
     private Cut apply(Cut cut) {
         table.apply(ByteBuffer.wrap(CutTable.put("orders", cut)), 0);
         return cut;
@@ -47,12 +54,12 @@ class BarriersTest {
     @Test
     void finishedQueueIsRememberedOverARestartWhileItsBrokerIsDown(@TempDir Path folder) {
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
-        Barriers before = new Barriers(table, "b", new ManualClock());
+        Barriers before = new Barriers(table, "b", clockAtMove());
         ProgressFile file = new ProgressFile(folder.resolve("moveProgress"), before);
         report(before, Map.of("a", List.of(FINISHED)));
         file.save();
 
-        Barriers after = new Barriers(table, "b", new ManualClock());
+        Barriers after = new Barriers(table, "b", clockAtMove());
         assertThat(limitAfter(after, Map.of())).isEqualTo(10);
         assertThat(new ProgressFile(folder.resolve("moveProgress"), after).isNewStore())
                 .isFalse();
@@ -64,7 +71,7 @@ class BarriersTest {
     void storedProgressKeepsOpening(@TempDir Path folder) throws IOException {
         Files.copy(Path.of("src/test/resources/formats/moveProgress.gen-2"), folder.resolve("moveProgress.gen-2"));
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
-        Barriers barriers = new Barriers(table, "b", new ManualClock());
+        Barriers barriers = new Barriers(table, "b", clockAtMove());
 
         assertThat(new ProgressFile(folder.resolve("moveProgress"), barriers).isNewStore())
                 .isTrue();
@@ -76,11 +83,13 @@ class BarriersTest {
     @Test
     void stuckKeyIsHeldUntilItsOwnBrokerReportsItFinished() {
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
-        Barriers barriers = new Barriers(table, "b", new ManualClock());
+        Barriers barriers = new Barriers(table, "b", clockAtMove());
 
         report(barriers, Map.of("a", List.of(FINISHED)), new StuckKey("a", 0, 77, 0, FINISHED));
 
         assertThat(barriers.limit(QUEUE, 0, 30)).isEqualTo(30);
+        assertThat(barriers.limitInQueueOrder(QUEUE, 0, 30)).isEqualTo(10);
+        assertThat(barriers.limitInQueueOrder(QUEUE, 15, 30)).isEqualTo(15);
         HeldKeys held = barriers.heldKeys("orders", "billing");
         assertThat(held.contains(77, 0, 10)).isTrue();
         assertThat(held.contains(77, 0, 9)).isFalse();
@@ -95,7 +104,7 @@ class BarriersTest {
 
     @Test
     void readerThatHasPassedTheRecordedEndStillWaits() {
-        Barriers barriers = new Barriers(table, "b", new ManualClock());
+        Barriers barriers = new Barriers(table, "b", clockAtMove());
         Cut cut = Cut.of(MOVE, "b", List.of(10L));
         assertThat(barriers.limit(QUEUE, 10, 15)).isEqualTo(15);
 
@@ -119,7 +128,7 @@ class BarriersTest {
 
     @Test
     void resetClosesTheBarrierUntilItHasReachedTheOldQueue() {
-        ManualClock clock = new ManualClock();
+        ManualClock clock = clockAtMove();
         Barriers barriers = new Barriers(table, "b", clock);
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
         Map<String, List<Long>> finished = Map.of("a", List.of(FINISHED));
@@ -135,16 +144,30 @@ class BarriersTest {
     }
 
     @Test
+    void newGroupStopsWaitingForABrokerThatWasRetiredWithoutADrain() {
+        ManualClock clock = clockAtMove();
+        Barriers barriers = new Barriers(table, "b", clock);
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
+        assertThat(limitAfter(barriers, Map.of())).isEqualTo(10);
+
+        clock.advance(Duration.ofDays(3));
+        assertThat(limitAfter(barriers, Map.of())).isEqualTo(30);
+
+        assertThat(limitAfter(barriers, Map.of("a", List.of(FINISHED - 1)))).isEqualTo(10);
+        assertThat(limitAfter(barriers, Map.of())).as("with a known backlog").isEqualTo(10);
+    }
+
+    @Test
     void drainedGroupCountsAgainOnceItHasReturned() {
         Map<String, List<Long>> unfinished = Map.of("a", List.of(FINISHED - 1));
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)).releasing("a"));
-        assertThat(limitAfter(new Barriers(table, "b", new ManualClock()), unfinished))
+        assertThat(limitAfter(new Barriers(table, "b", clockAtMove()), unfinished))
                 .isEqualTo(30);
 
         SlotMove back = new SlotMove(MOVE.to(), BEFORE.after(MOVE.to(), 3), false, List.of());
         apply(Cut.of(back, "b", List.of(20L)).opened(List.of(20L)));
 
-        Barriers barriers = new Barriers(table, "b", new ManualClock());
+        Barriers barriers = new Barriers(table, "b", clockAtMove());
         assertThat(limitAfter(barriers, unfinished)).isEqualTo(10);
         assertThat(limitAfter(barriers, Map.of())).isEqualTo(10);
         SlotMove away = new SlotMove(back.to(), MOVE.to().after(back.to(), 4), false, List.of());
@@ -157,7 +180,7 @@ class BarriersTest {
 
     @Test
     void oldQueueIsNotFinishedWithoutTheSendsThatFollowedTheRecordedEnd() {
-        Barriers barriers = new Barriers(table, "a", new ManualClock());
+        Barriers barriers = new Barriers(table, "a", clockAtMove());
 
         Cut cut = apply(Cut.of(MOVE, "a", List.of(10L)));
         assertThat(barriers.stageOf(QUEUE, new Barriers.Position(10, true), true))
