@@ -23,8 +23,11 @@ final class GroupRetries {
         RetryBackoff next = RetryBackoff.in(attributes);
         if (old != null && (next == null || next.equals(old))) {
             ApacheBackoff requested = ApacheBackoff.in(others);
-            // mqadmin sends the default with every update, so only another value is a choice.
-            if (!requested.equals(ApacheBackoff.DEFAULT) && !requested.equals(ApacheBackoff.of(old))) {
+            // mqadmin sends the default with every update, so that ends the backoff only together with the limit.
+            boolean ends = requested.equals(ApacheBackoff.DEFAULT)
+                    ? maxRetries == RetryPolicy.DEFAULT_RETRIES && RetryPolicy.of(before).limitsApacheClients()
+                    : !requested.equals(ApacheBackoff.of(old));
+            if (ends) {
                 attributes.remove(RetryBackoff.ATTRIBUTE);
                 return;
             }

@@ -50,11 +50,6 @@ public final class HoldChanges {
         }
     }
 
-    /** As the other {@code checkGroups}, with the groups that a broker has now. */
-    public static void checkGroups(BrokerClient broker, @Nullable TopicConfig before, TopicConfig after) {
-        checkGroups(broker.name(), before, after, name -> broker.groupsFor(name).get(name));
-    }
-
     /** A sentence for each group whose unread messages only the present hold keeps, and the new one does not. */
     public static List<String> losses(BrokerClient broker, TopicConfig before, TopicConfig after) {
         TopicHold earlier = TopicHold.of(before);

@@ -22,6 +22,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.storage.HoldChanges;
+import io.pharos.admin.internal.storage.LifetimeLevel;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.storage.StorageAdmin;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
@@ -147,7 +148,7 @@ public final class TopicAdmin {
         TopicConfig fresh = settings.applyTo(defaults(topic));
         Survey<Map<String, TopicConfig>> tables = Survey.of(client, scope, broker -> broker.topicsFor(topic));
         tables.requireOneCluster();
-        tables.value().forEach((broker, topics) -> HoldChanges.checkGroups(broker, topics.get(topic), fresh));
+        tables.value().forEach((broker, topics) -> checkLifetime(broker, topics.get(topic), fresh));
         Map<BrokerClient, TopicConfig> elsewhere = holders(tables, topic);
         KeyMoves moves = new KeyMoves(client, waitsForKeys);
         Set<String> joining = tables.value().keySet().stream()
@@ -160,6 +161,12 @@ public final class TopicAdmin {
             moves.created(fresh);
         }
         return outcomes;
+    }
+
+    private static void checkLifetime(BrokerClient broker, @Nullable TopicConfig before, TopicConfig after) {
+        LifetimeLevel.check(broker, before, after);
+        HoldChanges.checkGroups(
+                broker.name(), before, after, name -> broker.groupsFor(name).get(name));
     }
 
     private static List<Outcome> create(
@@ -410,7 +417,7 @@ public final class TopicAdmin {
 
     private List<Outcome> update(Scope scope, Survey<TopicConfig> found, String topic, TopicChange change) {
         found.requireOneCluster();
-        found.value().forEach((broker, current) -> HoldChanges.checkGroups(broker, current, change.applyTo(current)));
+        found.value().forEach((broker, current) -> checkLifetime(broker, current, change.applyTo(current)));
         Map<String, Integer> queues = new TreeMap<>();
         found.value()
                 .forEach((broker, current) ->

@@ -9,6 +9,7 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.storage.HoldChanges;
+import io.pharos.admin.internal.storage.LifetimeLevel;
 import io.pharos.admin.internal.storage.RetentionPreview;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicExtension;
@@ -191,6 +192,7 @@ final class Planner {
                     .invalid("the " + TopicType.ATTRIBUTE + " of " + name + " cannot change; create a new topic");
         }
         wanted.source().checked(() -> {
+            LifetimeLevel.check(broker.broker(), existing, after);
             HoldChanges.checkGroups(broker.name(), existing, after, group -> groupAfter(broker, group));
             return after;
         });

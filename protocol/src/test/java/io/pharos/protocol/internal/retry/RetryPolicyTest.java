@@ -83,6 +83,17 @@ class RetryPolicyTest {
                 .isEqualTo(WITH_POLICY);
     }
 
+    /** Sixteen retries with the short delays of another limit would be nobody's choice. */
+    @Test
+    void updateByMqadminThatResetsTheLimitResetsTheBackoffToo() {
+        assertThat(byMqadmin("\"retryMaxTimes\":16").following(WITH_POLICY)).isEqualTo(NEW);
+
+        GroupConfig onlyBackoff =
+                RetryPolicy.withLimit(WITH_POLICY, 16, true).withAttributes(Map.of()).following(WITH_POLICY);
+        assertThat(RetryPolicy.of(onlyBackoff).backoff()).isNotNull();
+        assertThat(byMqadmin("\"retryMaxTimes\":16").following(onlyBackoff)).isEqualTo(onlyBackoff);
+    }
+
     @ParameterizedTest
     @CsvSource({"16, 99", "-1, 99", "0, 0", "20, 20"})
     void listenerKeepsItsDefaultUnlessALimitWasChosen(int stored, int expected) {
