@@ -279,6 +279,10 @@ public final class Retrying {
 
     private CompletionStage<Reply> storeLetter(Failed failed, MessageRecord record, TopicConfig target, int retries) {
         Map<String, String> properties = retryProperties(record);
+        if (record.topic().startsWith(Names.DEAD_LETTERS) && !record.topic().equals(target.name())) {
+            // A resend returns this letter to the topic that its group reads.
+            properties.put(MessageProperties.RETRY_TOPIC, record.topic());
+        }
         TimeToLive.clear(properties);
         properties.put(MessageProperties.DELAY, "0");
         String cause = failed.header.get(RetryFields.CAUSE);

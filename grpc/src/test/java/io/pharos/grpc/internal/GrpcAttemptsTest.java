@@ -59,11 +59,13 @@ class GrpcAttemptsTest {
         return receive(client, receiveRequest(0, waitMillis).setAutoRenew(true));
     }
 
+    /** The SDK asks for the delay of a retry, also after the last attempt. */
     private static void fail(Channel client, Received message) {
         var request = ChangeInvisibleDurationRequest.newBuilder()
                 .setGroup(GROUP)
                 .setTopic(TOPIC)
-                .setReceiptHandle(message.handle());
+                .setReceiptHandle(message.handle())
+                .setInvisibleDuration(Resources.duration(Duration.ofHours(1).toMillis()));
         assertStatus(stub(client).changeInvisibleDuration(request.build()).getStatus(), Code.OK, "");
     }
 

@@ -17,6 +17,10 @@ import org.slf4j.LoggerFactory;
 
 /** Translates failures into the API's problems. Thread-safe. */
 final class Problems {
+    /** Remoting clients get Apache RocketMQ's words for a missing topic. */
+    private static final String APACHE_REMEDY = "not exist, apply first please!";
+
+    private static final String TOPIC_REMEDY = "does not exist; create it with 'pharos topic create'.";
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
 
     private final LogLimiter noise;
@@ -35,7 +39,7 @@ final class Problems {
             return codeOf(invalid.part()).because(message);
         }
         if (cause instanceof RequestFailed refusal) {
-            return codeOf(refusal).because(refusal.remark());
+            return codeOf(refusal).because(refusal.remark().replace(APACHE_REMEDY, TOPIC_REMEDY));
         }
         if (cause instanceof RejectedExecutionException) {
             return ProblemCode.TOO_MANY_REQUESTS.because("the broker is busy");

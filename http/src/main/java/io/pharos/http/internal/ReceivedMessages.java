@@ -17,6 +17,7 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.message.BodyCodec;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.json.Json;
+import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
@@ -137,6 +138,7 @@ final class ReceivedMessages implements Delivery.Response<ReceivedMessages.Infla
         writeIfPresent("key", stored.get(ReservedProperties.MESSAGE_GROUP));
         writeIfPresent("tag", stored.get(MessageProperties.TAGS));
         writeIfPresent("idempotencyKey", stored.remove(Deduplication.IDEMPOTENCY_KEY));
+        writeIfPresent("timerName", stored.remove(TimerNames.FORMER_NAME));
         String lookupKeys = stored.get(MessageProperties.KEYS);
         if (lookupKeys != null && !lookupKeys.equals(stored.get(ReservedProperties.MESSAGE_GROUP))) {
             String[] keys = lookupKeys.strip().split(" +", -1);

@@ -403,7 +403,7 @@ class HttpApiTest {
             broker.send("absent", "x", "Pharos-Key", "k")
                     .refused(TOPIC_NOT_FOUND)
                     .storedNothing();
-            broker.receive("plain", "absent", WAIT).refused(TOPIC_NOT_FOUND);
+            broker.receive("plain", "absent", WAIT).refused(TOPIC_NOT_FOUND, "pharos topic create");
         }
         assertThat(a.receive("plain", "plain", ALL).messages()).isEmpty();
         assertThat(admin.topics().list()).doesNotContain("absent");
@@ -533,6 +533,8 @@ class HttpApiTest {
         a.send(
                         "timed",
                         "at",
+                        "Pharos-Timer-Name",
+                        "reminder",
                         "Pharos-Deliver-At",
                         due.atOffset(ZoneOffset.ofHours(8)).toString())
                 .ok();
@@ -553,6 +555,7 @@ class HttpApiTest {
         List<JsonNode> messages = a.receive("timed", "timed", 2);
         assertThat(texts(messages)).containsExactly("at", "delayed");
         assertThat(Instant.parse(messages.get(0).get("deliverAt").asText())).isEqualTo(due);
+        assertThat(messages).map(message -> message.path("timerName").asText()).containsExactly("reminder", "");
         a.recall("timed", delivered).refused(NOT_RECALLABLE);
         a.recall("timed", "nonsense").refused(ProblemCode.INVALID_REQUEST);
     }

@@ -8,6 +8,8 @@ import io.pharos.base.Clock;
 import io.pharos.client.internal.tracing.TraceProperties;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.json.Json;
+import io.pharos.protocol.message.MessageProperties;
+import io.pharos.protocol.route.Names;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -49,9 +51,14 @@ final class RequestHeaders {
         return true;
     }
 
-    /** The same in each attempt, and in each instance. */
+    /** The same in each attempt, and in each instance. A message that dies again after a resend is a new dead letter. */
     String webhookId(ReceivedMessage message, byte[] body) {
-        return signers.get().webhookId(target.group(), message.topic(), message.messageId(), body);
+        String id = isDeadLetter(message) ? message.messageId() + "@" + message.storeTime() : message.messageId();
+        return signers.get().webhookId(target.group(), message.topic(), id, body);
+    }
+
+    private static boolean isDeadLetter(ReceivedMessage message) {
+        return message.topic().startsWith(Names.DEAD_LETTERS);
     }
 
     void write(ReceivedMessage message, byte[] body, String webhookId, BiConsumer<String, String> out) {
@@ -85,6 +92,11 @@ final class RequestHeaders {
         out.accept("Pharos-Attempt", Integer.toString(message.retries() + 1));
         writeIfPresent("Pharos-Key", key, out);
         writeIfPresent("Pharos-Tag", tag, out);
+        message.timerName().ifPresent(name -> out.accept("Pharos-Timer-Name", encode(name)));
+        if (isDeadLetter(message)) {
+            message.property(MessageProperties.RETRY_TOPIC)
+                    .ifPresent(origin -> out.accept("Pharos-Original-Topic", encode(origin)));
+        }
         if (!message.keys().isEmpty()) {
             out.accept("Pharos-Lookup-Keys", encode(String.join(" ", message.keys())));
         }

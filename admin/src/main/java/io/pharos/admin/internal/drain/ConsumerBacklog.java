@@ -96,21 +96,22 @@ final class ConsumerBacklog {
                     && lite.find(topic, stored, consumers, blockers, warnings);
             if (options.ignoredTopics().contains(topic)) {
                 warnings.add("ignored: topic " + topic);
-            } else if (hasLiteGroups || !consumers.isEmpty()) {
-                for (String group : consumers) {
-                    groupLag(snapshot, new GroupTopic(group, topic), ranges)
-                            .ifPresent(
-                                    options.ignoredGroups().contains(group)
-                                            ? ignored -> warnings.add(
-                                                    "ignored: " + ignored.subject() + " has unconsumed messages")
-                                            : blockers::add);
-                }
-            } else if (topic.startsWith(Names.DEAD_LETTERS)) {
+                return;
+            }
+            for (String group : consumers) {
+                groupLag(snapshot, new GroupTopic(group, topic), ranges)
+                        .ifPresent(
+                                options.ignoredGroups().contains(group)
+                                        ? ignored -> warnings.add(
+                                                "ignored: " + ignored.subject() + " has unconsumed messages")
+                                        : blockers::add);
+            }
+            if (topic.startsWith(Names.DEAD_LETTERS)) {
                 DeadLetters.Count dead = DeadLetters.count(broker, topic, ranges, groups.offsets());
                 if (dead.pending() > 0) {
                     deadLetters.add(dead);
                 }
-            } else if (!ResourceNames.isSystemTopic(topic, broker.ref())) {
+            } else if (!hasLiteGroups && consumers.isEmpty() && !ResourceNames.isSystemTopic(topic, broker.ref())) {
                 blockers.add(Blocker.of(
                         Kind.UNCONSUMED,
                         "topic " + topic,
@@ -121,7 +122,7 @@ final class ConsumerBacklog {
         return blockers;
     }
 
-    /** The pending dead letters that no group reads, as of the last {@link #find}. */
+    /** The pending dead letters as of the last {@link #find}. A group that reads one leaves it pending. */
     List<DeadLetters.Count> deadLetters() {
         return deadLetters;
     }

@@ -18,6 +18,7 @@ import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
+import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import java.time.Duration;
@@ -44,6 +45,7 @@ public final class OffsetReset {
     private final @Nullable Instant time;
     private final @Nullable OneQueue only;
     private final Survey<List<Move>> moves;
+    private final boolean hasTimeToLive;
 
     /**
      * The change in one queue.
@@ -93,6 +95,12 @@ public final class OffsetReset {
             checkOneQueue(Scope.requireOne(found.value().keySet()));
         }
         this.moves = found.then(this::plan);
+        hasTimeToLive = found.value().values().stream().anyMatch(config -> TimeToLive.millisOf(config) > 0);
+    }
+
+    /** Whether some of the messages that a {@link Move} counts as redelivered may have expired. */
+    public boolean hasTimeToLive() {
+        return hasTimeToLive;
     }
 
     private void checkOneQueue(BrokerClient broker) {

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetters {
     private static final int MAX_CAUSES = 1_000;
 
-    /** The first word, which may be the type of an exception or an HTTP status, and the rest up to a digit. */
-    private static final Pattern KIND = Pattern.compile("(?:HTTP )?\\S+\\D*");
+    /** The first word, which may be the type of an exception or an HTTP status, and the rest up to a digit or a quotation. */
+    private static final Pattern KIND = Pattern.compile("(?:HTTP )?\\S+(?:(?! ['\"])\\D)*+");
 
     private final AdminClient client;
 
@@ -46,8 +46,8 @@ public final class DeadLetters {
     /**
      * The pending dead letters with one cause.
      *
-     * @param cause its beginning up to the first digit after the type of an exception, so that ids do not separate letters; it
-     *     selects them as a {@link LetterFilter#cause}. Null for those without one, and for those beyond 1,000 causes
+     * @param cause its beginning up to the first digit or quotation after the type of an exception, so that ids do not separate
+     *     letters; it selects them as a {@link LetterFilter#cause}. Null for those without one, and beyond 1,000 causes
      */
     public record CauseCount(@Nullable String cause, long pending, Instant newest) {}
 

@@ -11,6 +11,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.mirror.ReadSavedTail;
+import io.pharos.protocol.internal.retry.FailureCause;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
@@ -182,6 +183,10 @@ public final class Resender {
                 MessageProperties.parse(record.properties().replace("\0", ""));
         properties.keySet().removeAll(DROPPED);
         MessageProperties.TIMERS.forEach(properties::remove);
+        if (record.topic().startsWith(Names.DEAD_LETTERS) && attempts.retries <= attempts.max) {
+            // The copy is no dead letter, and its next failure may have no recorded cause.
+            properties.remove(FailureCause.PROPERTY);
+        }
         properties.put(MessageProperties.WAIT, "true");
         properties.putAll(timing);
         SendMessage request = new SendMessage(

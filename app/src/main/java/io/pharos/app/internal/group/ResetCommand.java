@@ -69,9 +69,9 @@ final class ResetCommand extends DestructiveCommand {
                 queueId == null ? null : new OffsetReset.OneQueue(queueId, offset));
         List<OffsetReset.Move> moves = reset.preview();
         if (dryRun) {
-            return output().report("preview", new Partial<>(moves, List.of()), all -> print(all, time));
+            return output().report("preview", new Partial<>(moves, List.of()), all -> print(reset, all, time));
         }
-        print(moves, time);
+        print(reset, moves, time);
         confirm("reset group " + group + " in " + (queueId == null ? "" : "queue " + queueId + " of ") + "topic "
                 + topic);
         return output().outcomes(reset.apply());
@@ -89,7 +89,7 @@ final class ResetCommand extends DestructiveCommand {
         }
     }
 
-    private void print(List<OffsetReset.Move> moves, @Nullable Instant time) {
+    private void print(OffsetReset reset, List<OffsetReset.Move> moves, @Nullable Instant time) {
         Table table = new Table("BROKER", "QUEUE", "FROM", "TO", "REDELIVERED", "SKIPPED");
         moves.forEach(move ->
                 table.row(move.broker(), move.queueId(), move.from(), move.to(), move.redelivered(), move.skipped()));
@@ -100,5 +100,9 @@ final class ResetCommand extends DestructiveCommand {
         output().line("The reset redelivers "
                 + moves.stream().mapToLong(OffsetReset.Move::redelivered).sum() + " messages and skips "
                 + moves.stream().mapToLong(OffsetReset.Move::skipped).sum() + ".");
+        if (reset.hasTimeToLive()) {
+            output().line("That includes messages whose time to live has passed. They are not delivered, and become"
+                    + " dead letters if the group has ttl.dead.letter=true.");
+        }
     }
 }

@@ -170,6 +170,19 @@ class DrainTest {
     }
 
     @Test
+    void movesDeadLettersThatAnotherGroupHasRead() throws Exception {
+        cluster.ok("group create pager");
+        replacement();
+        Messages.sendBack(old, "billing", send(old, "orders", "one"), -1);
+        old.commit("billing", "orders", 0, 1);
+        old.commit("pager", "%DLQ%billing", 0, 1);
+
+        assertThat(cluster.expect(0, "drain old -y").err()).contains("1 dead letters of group billing have moved");
+        cluster.stopBroker("old");
+        await().untilAsserted(() -> assertThat(cluster.ok("dlq list")).contains("billing fresh 1 1"));
+    }
+
+    @Test
     void uncheckedStateIsNotSafe() {
         Drain drain = drain(false);
         assertThat(settle(drain).safeToStop()).isTrue();

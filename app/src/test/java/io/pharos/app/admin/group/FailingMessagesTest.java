@@ -17,6 +17,7 @@ import io.pharos.client.consumer.MessageListener;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PushConsumer;
 import io.pharos.client.consumer.RetryAfterException;
+import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.group.GetActivity;
@@ -205,20 +206,43 @@ class FailingMessagesTest {
     @Test
     void deadLettersAreCountedAndSelectedByTheirCause() {
         ConsumerBuilder builder =
-                prepare("parcels", " --max-retries 0", "41", "42", "x").recordFailureCause();
+                prepare("parcels", " --max-retries 0", "41", "42", "43", "x", "y").recordFailureCause();
         try (PushConsumer consumer = builder.listen(message -> {
-            throw message.text().equals("x")
-                    ? new IOException("offline")
+            throw message.text().matches("[xy]")
+                    ? new IOException("can't parse \"" + message.text() + "\"")
                     : new IOException("it weighs " + message.text() + " kg");
         })) {
             await().untilAsserted(
                             () -> assertThat(cluster.ok("dlq list parcels --by-cause"))
                                     .matches(
-                                            "(?s)PENDING[^\\n]*\\n *2 [^\\n]*IOException: it weighs\\n *1 [^\\n]*IOException: offline\\n"));
+                                            "(?s)PENDING[^\\n]*\\n *3 [^\\n]*IOException: it weighs\\n *2 [^\\n]*IOException: can't parse\\n"));
         }
         assertThat(cluster.ok("dlq list parcels --cause weighs"))
                 .contains("CAUSE", "weighs 41 kg")
-                .doesNotContain("offline");
+                .doesNotContain("parse");
+    }
+
+    /** The broker makes the reader's dead letter here, as for gRPC and HTTP consumers. */
+    @Test
+    void resentLetterOfADeadLettersReaderReturnsToThatTopic() {
+        prepare("returns", "");
+        cluster.ok("group create auditor --max-retries 0");
+        Messages.sendBack(broker, "returns", Messages.send(broker, "returns", "poison"), -1);
+        try (PopConsumer consumer = client.consumer("auditor")
+                .subscribe("%DLQ%returns")
+                .startFrom(StartPosition.EARLIEST)
+                .startPopping()) {
+            Duration minute = Duration.ofMinutes(1);
+            consumer.changeInvisibleTime(consumer.receive(1, minute, minute).get(0), Duration.ZERO);
+            await().until(() -> consumer.receive(1, minute, Duration.ZERO).isEmpty()
+                    && cluster.ok("dlq list").contains("auditor a 1 1"));
+
+            cluster.ok("dlq resend auditor -y");
+
+            assertThat(consumer.receive(1, minute, minute))
+                    .map(popped -> popped.message().text())
+                    .containsExactly("poison");
+        }
     }
 
     @Test

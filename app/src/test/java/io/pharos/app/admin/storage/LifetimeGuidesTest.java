@@ -104,7 +104,7 @@ class LifetimeGuidesTest {
                     .startFrom(StartPosition.EARLIEST)
                     .listen(received::add);
             await().untilAsserted(() -> assertThat(type(EXPIRY.span("pharos dlq list")))
-                    .containsPattern("(?s)expired before its delivery.*expired before its delivery"));
+                    .containsPattern("(?s)expired before it was consumed.*expired before it was consumed"));
             await().until(() -> !received.isEmpty());
             assertThat(received).map(ReceivedMessage::text).containsExactly("fresh");
             assertThat(received.get(0).properties()).isEmpty();
@@ -115,6 +115,9 @@ class LifetimeGuidesTest {
             await().untilAsserted(() -> assertThat(received)
                     .map(ReceivedMessage::text)
                     .containsExactlyInAnyOrder("fresh", "493817", "205716"));
+            assertThat(received).allMatch(message -> message.properties().isEmpty(), "has no former cause");
+            assertThat(cluster.ok("group reset sms -t codes --to earliest --dry-run"))
+                    .contains("whose time to live has passed");
         }
     }
 

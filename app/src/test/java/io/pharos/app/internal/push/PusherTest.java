@@ -204,6 +204,35 @@ class PusherTest {
     }
 
     @Test
+    void readerOfDeadLettersHasItsOwnRetriesAndAnIdForEachLetter() throws IOException {
+        run("topic create Invoices");
+        run("topic create %DLQ%invoicing --queues 1");
+        run("group create invoicing --max-retries 2 --backoff 10ms");
+        run("group create pager --max-retries 1 --backoff 10ms");
+        Receiver broken = receiver(0, request -> 500);
+        Receiver pager = receiver(0, request -> request.attempt() == 1 ? 500 : 204);
+        producer.send(Message.of("Invoices", "due").withDelay(Duration.ofSeconds(1)).withTimerName("invoice 7"));
+
+        pusher.run(List.of(
+                target("invoicing", "Invoices", broken.url(), 1, 0),
+                target("pager", "%DLQ%invoicing", pager.url(), 1, 0)));
+        await().until(() -> pager.requests.size() == 2);
+        run("dlq resend invoicing -y");
+        await().until(() -> pager.requests.size() == 4);
+
+        assertThat(broken.requests.iterator().next().headers().getFirst("Pharos-Timer-Name"))
+                .isEqualTo("invoice%207");
+        assertThat(pager.requests).map(Receiver.Request::attempt).containsExactly(1, 2, 1, 2);
+        assertThat(pager.requests)
+                .map(request -> request.headers().getFirst("Pharos-Original-Topic"))
+                .containsOnly("Invoices");
+        assertThat(pager.requests.stream()
+                        .map(request -> request.headers().getFirst("webhook-id"))
+                        .distinct())
+                .hasSize(2);
+    }
+
+    @Test
     void retryAfterStopsPoppingUntilItsTime() throws IOException {
         run("topic create Limited");
         AtomicBoolean isFirst = new AtomicBoolean(true);

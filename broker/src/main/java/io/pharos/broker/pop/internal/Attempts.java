@@ -170,22 +170,29 @@ public final class Attempts {
         return change.suspend() || paused.contains(change.delivery().group());
     }
 
-    /** Precedes a change that is not free. Unless it renews the message, that is how a listener reports a failure. */
-    void changing(Key key, long popTime, long invisibleMillis, boolean isRenewal) {
+    /**
+     * Precedes a change that is not free. Unless it renews the message, that is how a listener reports a failure.
+     *
+     * @return the invisible time to apply: none if a push consumer has failed the last attempt, because no retry follows
+     */
+    long changing(Key key, long popTime, long invisibleMillis, boolean isRenewal) {
         LastAttempt last = find(key, popTime);
-        if (last != null) {
-            last.visibleAt = clock.wallMillis() + invisibleMillis;
-            boolean reportsFailure = switch (last.holder.kind()) {
-                case PUSH -> !isRenewal;
-                // Pharos's listener renews a message for the invisible time of its pop.
-                case LISTENER, ISOLATED -> invisibleMillis != last.invisibleMillis;
-                case POLLING, FORWARDED, STATELESS -> false;
-            };
-            if (reportsFailure) {
-                last.hasFailed = true;
-                loneRuns.end(key, last.holder);
-            }
+        if (last == null) {
+            return invisibleMillis;
         }
+        boolean reportsFailure = switch (last.holder.kind()) {
+            case PUSH -> !isRenewal;
+            // Pharos's listener renews a message for the invisible time of its pop.
+            case LISTENER, ISOLATED -> invisibleMillis != last.invisibleMillis;
+            case POLLING, FORWARDED, STATELESS -> false;
+        };
+        long applied = reportsFailure && last.holder.kind() == Holder.Kind.PUSH ? 0 : invisibleMillis;
+        last.visibleAt = clock.wallMillis() + applied;
+        if (reportsFailure) {
+            last.hasFailed = true;
+            loneRuns.end(key, last.holder);
+        }
+        return applied;
     }
 
     /**

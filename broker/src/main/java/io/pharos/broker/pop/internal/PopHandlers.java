@@ -134,9 +134,13 @@ public final class PopHandlers {
                 : delivered(request, isBulk, holder, runs, popped, retryCount));
     }
 
-    /** The HTTP API shows the count as the attempt. That of a dead letter begins anew for the group that reads it. */
+    /**
+     * The count of a dead letter begins again for a consumer that applies a retry limit to it, and for the HTTP API, which shows
+     * it as the attempt. Apache RocketMQ's push consumer would otherwise acknowledge the letter unseen.
+     */
     private IntBinaryOperator retryCountFor(PopMessage request, Holder.Kind kind, Exchange exchange) {
-        if (kind == Holder.Kind.STATELESS && request.topic().startsWith(Names.DEAD_LETTERS)) {
+        boolean polls = kind == Holder.Kind.POLLING || kind == Holder.Kind.FORWARDED;
+        if (!polls && request.topic().startsWith(Names.DEAD_LETTERS)) {
             return (stored, retries) -> retries;
         }
         int maxCount = maxCountFor(request.group(), kind, exchange);
@@ -253,7 +257,7 @@ public final class PopHandlers {
                 IntStream.range(0, all.size()).filter(i -> all.get(i).retries() >= maxRetries);
         return found(
                 popped,
-                popped.body(),
+                popped.body(retryCount),
                 BulkPop.response(answer, lastAttempts, runs == KeyRuns.ALWAYS ? popped.runs() : List.of()));
     }
 
@@ -334,16 +338,16 @@ public final class PopHandlers {
         Attempts attempts = service.attempts();
         Attempts.Key key = keyOf(delivery);
         boolean isFree = attempts.isFree(request);
-        if (!isFree) {
-            attempts.changing(key, receipt.popTime(), request.invisibleMillis(), expected != RenewLease.ANY);
-        }
+        long millis = isFree
+                ? request.invisibleMillis()
+                : attempts.changing(key, receipt.popTime(), request.invisibleMillis(), expected != RenewLease.ANY);
         CompletableFuture<Long> changed = isLite
                 ? lite.all()
                         .get(0)
                         .changeInvisibleTime(
-                                new ChangeInvisibleTime(delivery, request.invisibleMillis(), isFree), expected)
+                                new ChangeInvisibleTime(delivery, millis, isFree), expected)
                 : service.changeInvisibleTime(
-                        queueOf(delivery), delivery.offset(), receipt.popTime(), request.invisibleMillis(), isFree);
+                        queueOf(delivery), delivery.offset(), receipt.popTime(), millis, isFree);
         if (isFree) {
             attempts.ended(key, receipt.popTime());
         }

@@ -37,7 +37,7 @@ public final class TimeToLive {
     public static final String APPLIED_FIELD = "pharosTtl";
 
     /** The failure cause of an expired message's dead letter. */
-    public static final String CAUSE = "expired before its delivery";
+    public static final String CAUSE = "expired before it was consumed";
 
     public static final String OFF = "off";
     public static final String EXPECTED = "1s to 365d, such as 30s, 10m, 2h or 7d, or off";
