@@ -59,13 +59,12 @@ class GrpcAttemptsTest {
         return receive(client, receiveRequest(0, waitMillis).setAutoRenew(true));
     }
 
-    /** The SDK asks for the delay of a retry, also after the last attempt. */
-    private static void fail(Channel client, Received message) {
+    private static void fail(Channel client, Received message, Duration delay) {
         var request = ChangeInvisibleDurationRequest.newBuilder()
                 .setGroup(GROUP)
                 .setTopic(TOPIC)
                 .setReceiptHandle(message.handle())
-                .setInvisibleDuration(Resources.duration(Duration.ofHours(1).toMillis()));
+                .setInvisibleDuration(Resources.duration(delay.toMillis()));
         assertStatus(stub(client).changeInvisibleDuration(request.build()).getStatus(), Code.OK, "");
     }
 
@@ -95,7 +94,8 @@ class GrpcAttemptsTest {
                 .matches(again -> again.getSystemProperties().getDeliveryAttempt() == 1);
         assertThat(push(second, 0).messages()).isEmpty();
         ack(second, one.handle());
-        fail(second, push(second, 60_000));
+        // The SDK asks for the delay of a retry, also after the last attempt.
+        fail(second, push(second, 60_000), Duration.ofHours(1));
 
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> push(second, 0).messages().isEmpty() && deadLetters() == 1);
@@ -154,7 +154,7 @@ class GrpcAttemptsTest {
                 .setReceiptHandle(push(first, 0).handle());
 
         setAttribute("consume.paused", "true");
-        fail(first, failed);
+        fail(first, failed, Duration.ZERO);
         assertStatus(
                 stub(first).forwardMessageToDeadLetterQueue(givenUp.build()).getStatus(), Code.OK, "");
         setAttribute("consume.paused", "false");

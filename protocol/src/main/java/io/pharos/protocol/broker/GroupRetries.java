@@ -25,7 +25,8 @@ final class GroupRetries {
             ApacheBackoff requested = ApacheBackoff.in(others);
             // mqadmin sends the default with every update, so that ends the backoff only together with the limit.
             boolean ends = requested.equals(ApacheBackoff.DEFAULT)
-                    ? maxRetries == RetryPolicy.DEFAULT_RETRIES && RetryPolicy.of(before).limitsApacheClients()
+                    ? maxRetries == RetryPolicy.DEFAULT_RETRIES
+                            && RetryPolicy.of(before).limitsApacheClients()
                     : !requested.equals(ApacheBackoff.of(old));
             if (ends) {
                 attributes.remove(RetryBackoff.ATTRIBUTE);

@@ -205,8 +205,8 @@ class FailingMessagesTest {
 
     @Test
     void deadLettersAreCountedAndSelectedByTheirCause() {
-        ConsumerBuilder builder =
-                prepare("parcels", " --max-retries 0", "41", "42", "43", "x", "y").recordFailureCause();
+        ConsumerBuilder builder = prepare("parcels", " --max-retries 0", "41", "42", "43", "x", "y")
+                .recordFailureCause();
         try (PushConsumer consumer = builder.listen(message -> {
             throw message.text().matches("[xy]")
                     ? new IOException("can't parse \"" + message.text() + "\"")

@@ -211,7 +211,8 @@ class PusherTest {
         run("group create pager --max-retries 1 --backoff 10ms");
         Receiver broken = receiver(0, request -> 500);
         Receiver pager = receiver(0, request -> request.attempt() == 1 ? 500 : 204);
-        producer.send(Message.of("Invoices", "due").withDelay(Duration.ofSeconds(1)).withTimerName("invoice 7"));
+        producer.send(
+                Message.of("Invoices", "due").withDelay(Duration.ofSeconds(1)).withTimerName("invoice 7"));
 
         pusher.run(List.of(
                 target("invoicing", "Invoices", broken.url(), 1, 0),

@@ -170,8 +170,7 @@ public final class Barriers {
      */
     boolean update(String topic, String group, List<KnownProgress.Report> fresh, Stream<StuckKey> named) {
         Reader reader = new Reader(topic, group);
-        Verdict before = requireNonNullElse(
-                verdicts.get(reader), new Verdict(table, KnownProgress.none(topic, group)));
+        Verdict before = requireNonNullElse(verdicts.get(reader), new Verdict(table, KnownProgress.none(topic, group)));
         Verdict next = new Verdict(
                 table,
                 before.progress().with(fresh, named, key -> isReleased(topic, key)),
@@ -254,8 +253,8 @@ public final class Barriers {
     }
 
     void restore(List<KnownProgress> stored) {
-        stored.forEach(progress ->
-                verdicts.put(new Reader(progress.topic(), progress.group()), new Verdict(table, progress)));
+        stored.forEach(
+                progress -> verdicts.put(new Reader(progress.topic(), progress.group()), new Verdict(table, progress)));
     }
 
     List<GetSlots.Wait> waitsIn(String topic) {

@@ -152,8 +152,7 @@ public final class NameBarriers implements NameOrder {
 
     private Stream<String> formerOwners(Barrier barrier) {
         return table.of(barrier.reader.topic()).stream()
-                .filter(cut ->
-                        cut.version() <= barrier.version && cut.isRecent(clock.wallMillis()))
+                .filter(cut -> cut.version() <= barrier.version && cut.isRecent(clock.wallMillis()))
                 .flatMap(cut -> Stream.of(cut.move().from().ownerOfLiteTopic(barrier.name))
                         .filter(owner -> !owner.isEmpty() && !owner.equals(cut.broker()) && !cut.isReleased(owner)));
     }

@@ -163,7 +163,8 @@ public final class OrderedQueues extends WaitingQueues {
                 || !(read.ordered() || waitsAtBarriers(group))) {
             return null;
         }
-        long limit = barriers.limitInQueueOrder(new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());
+        long limit = barriers.limitInQueueOrder(
+                new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());
         if (limit == result.next()) {
             return null;
         }

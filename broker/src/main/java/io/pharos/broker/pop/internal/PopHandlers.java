@@ -342,12 +342,8 @@ public final class PopHandlers {
                 ? request.invisibleMillis()
                 : attempts.changing(key, receipt.popTime(), request.invisibleMillis(), expected != RenewLease.ANY);
         CompletableFuture<Long> changed = isLite
-                ? lite.all()
-                        .get(0)
-                        .changeInvisibleTime(
-                                new ChangeInvisibleTime(delivery, millis, isFree), expected)
-                : service.changeInvisibleTime(
-                        queueOf(delivery), delivery.offset(), receipt.popTime(), millis, isFree);
+                ? lite.all().get(0).changeInvisibleTime(new ChangeInvisibleTime(delivery, millis, isFree), expected)
+                : service.changeInvisibleTime(queueOf(delivery), delivery.offset(), receipt.popTime(), millis, isFree);
         if (isFree) {
             attempts.ended(key, receipt.popTime());
         }

@@ -88,8 +88,9 @@ class RetryPolicyTest {
     void updateByMqadminThatResetsTheLimitResetsTheBackoffToo() {
         assertThat(byMqadmin("\"retryMaxTimes\":16").following(WITH_POLICY)).isEqualTo(NEW);
 
-        GroupConfig onlyBackoff =
-                RetryPolicy.withLimit(WITH_POLICY, 16, true).withAttributes(Map.of()).following(WITH_POLICY);
+        GroupConfig onlyBackoff = RetryPolicy.withLimit(WITH_POLICY, 16, true)
+                .withAttributes(Map.of())
+                .following(WITH_POLICY);
         assertThat(RetryPolicy.of(onlyBackoff).backoff()).isNotNull();
         assertThat(byMqadmin("\"retryMaxTimes\":16").following(onlyBackoff)).isEqualTo(onlyBackoff);
     }
