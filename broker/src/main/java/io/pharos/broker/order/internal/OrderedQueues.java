@@ -163,8 +163,10 @@ public final class OrderedQueues extends WaitingQueues {
                 || !(read.ordered() || waitsAtBarriers(group))) {
             return null;
         }
-        long limit = barriers.limitInQueueOrder(
-                new GroupQueue(group, read.topic(), read.queueId()), read.offset(), result.next());
+        GroupQueue queue = new GroupQueue(group, read.topic(), read.queueId());
+        long limit = read.byKey()
+                ? barriers.limit(queue, read.offset(), result.next())
+                : barriers.limitInQueueOrder(queue, read.offset(), result.next());
         if (limit == result.next()) {
             return null;
         }

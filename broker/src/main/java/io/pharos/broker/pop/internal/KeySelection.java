@@ -181,7 +181,8 @@ final class KeySelection {
                 from,
                 count,
                 filter == TagFilter.ALL ? filter : new Until(filter, from + count),
-                from + count);
+                from + count,
+                true);
         if (found == null || found.next() <= from) {
             return false;
         }

@@ -42,6 +42,7 @@ record Peeks(PopContext context) {
                                     TagFilter.ALL,
                                     due == null ? queue.group() : null,
                                     false,
+                                    false,
                                     new QueueRead.Receiver(null, due == null ? Long.MAX_VALUE : due.offset() + 1)));
                     reads.add(found);
                     bytes += found.bytes();

@@ -355,7 +355,7 @@ final class PopPlan {
             return;
         }
         TagFilter filter = filterFor(key);
-        ReadResult found = readNew(key, offer.next(), maxMessages - messages, filter, Long.MAX_VALUE);
+        ReadResult found = readNew(key, offer.next(), maxMessages - messages, filter, Long.MAX_VALUE, false);
         if (found == null || found.next() <= offer.next()) {
             return;
         }
@@ -425,14 +425,17 @@ final class PopPlan {
 
     /** Null if this thread may not wait for the disk, or if the group must wait for its quota. No message from {@code end} on expires. */
     @Nullable
-    ReadResult readNew(GroupQueue key, long offset, int max, TagFilter filter, long end) throws IOException {
+    ReadResult readNew(GroupQueue key, long offset, int max, TagFilter filter, long end, boolean byKey)
+            throws IOException {
         return read(
                 key,
                 offset,
                 max,
                 filter,
                 pacer,
-                read -> read.by(key.group(), poll.request().ordered()).receivedBy(key.group(), end));
+                read -> read.by(key.group(), poll.request().ordered())
+                        .selectedByKey(byKey)
+                        .receivedBy(key.group(), end));
     }
 
     private @Nullable ReadResult read(
