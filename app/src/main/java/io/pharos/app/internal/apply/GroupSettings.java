@@ -189,8 +189,8 @@ record GroupSettings(
             settings.put("paused", true);
         }
         RetryPolicy policy = RetryPolicy.of(group);
-        if (policy.hasLimit()) {
-            settings.put(LIMITS_APACHE, policy.limitsApacheClients());
+        if (policy.hasLimit() && !policy.limitsApacheClients()) {
+            settings.put(LIMITS_APACHE, false);
         }
         Map<String, String> attributes = GroupPause.with(group.attributes(), false);
         String backoff = attributes.remove(RetryBackoff.ATTRIBUTE);
