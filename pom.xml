@@ -57,7 +57,7 @@
     <revision>1.4.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- A JUnit tag expression for Surefire, which runs the tests of "mvn test" and "./verify" with coverage. -->
     <test.tags>!integration &amp; !cluster &amp; !soak</test.tags>
     <test.forks>2</test.forks>
@@ -75,52 +75,51 @@
     <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*|(?!${checked.files}).*</errorprone.options>
     <rocketmq.version>5.5.0</rocketmq.version>
 
-    <!-- The last line for Java 17. -->
-    <aircompressor.version>2.0.3</aircompressor.version>
-    <amqp-client.version>5.38.0</amqp-client.version>
-    <jedis.version>6.2.0</jedis.version>
-    <jnats.version>2.25.1</jnats.version>
+    <aircompressor.version>3.18</aircompressor.version>
+    <amqp-client.version>5.39.0</amqp-client.version>
+    <jedis.version>8.0.2</jedis.version>
+    <jnats.version>2.27.0</jnats.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <awssdk.version>2.61.4</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
+    <!-- From 1.10 on, jqwik has a usage clause that excludes coding agents, which work on this project. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Users of pharos-junit must not be forced from JUnit 5 to 6. -->
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <pulsar.version>4.2.4</pulsar.version>
     <logback.version>1.6.10</logback.version>
-    <!-- 9.12 is the last for Java 17. -->
-    <lucene.version>9.12.3</lucene.version>
-    <lz4.version>1.16.0</lz4.version>
+    <lucene.version>10.6.0</lucene.version>
+    <lz4.version>1.17.1</lz4.version>
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- The oldest API that the client supports, and the one that Apache RocketMQ 5.5.0 brings. -->
     <opentelemetry.version>1.44.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <prometheus.version>1.10.0</prometheus.version>
     <ratis.version>3.3.0</ratis.version>
     <rocketmq-client-java.version>5.2.2</rocketmq-client-java.version>
-    <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
+    <rocketmq-proto.version>2.2.0</rocketmq-proto.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <!-- The Spring modules are compiled against Boot 3.5 and its Spring release, and also run on Boot 4. -->
     <spring.version>6.2.19</spring.version>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <zstd.version>1.6.0-2</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -156,7 +155,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.54.0</version>
+        <version>${errorprone.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.rocketmq</groupId>
@@ -309,7 +308,7 @@
       </dependency>
       <dependency>
         <groupId>io.airlift</groupId>
-        <artifactId>aircompressor</artifactId>
+        <artifactId>aircompressor-v3</artifactId>
         <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
@@ -550,12 +549,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -567,22 +566,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <fork>false</fork>
             <showWarnings>true</showWarnings>
@@ -626,7 +625,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
@@ -642,7 +641,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -660,7 +659,7 @@
             <dependency>
               <groupId>com.puppycrawl.tools</groupId>
               <artifactId>checkstyle</artifactId>
-              <version>12.3.1</version>
+              <version>14.6.0</version>
             </dependency>
           </dependencies>
           <configuration>
@@ -673,13 +672,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.0</version>
         </plugin>
         <!-- Sets the property "commit" in the modules that name this plugin. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <execution>
               <id>commit</id>
@@ -709,7 +708,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -737,10 +736,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <banDuplicatePomDependencyVersions/>
               </rules>
@@ -801,7 +800,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -870,7 +869,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.13</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>agent</id>

@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>io.airlift</groupId>
-      <artifactId>aircompressor</artifactId>
+      <artifactId>aircompressor-v3</artifactId>
     </dependency>
     <!-- Gradle refuses it beside org.lz4:lz4-java, which other clients bring. See Lz4Blocks. -->
     <dependency>

@@ -23,7 +23,7 @@
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>
-      <version>5.6.5</version>
+      <version>5.7</version>
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
@@ -34,7 +34,7 @@
     <dependency>
       <groupId>com.standardwebhooks</groupId>
       <artifactId>standardwebhooks</artifactId>
-      <version>1.1.1</version>
+      <version>1.3.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -92,7 +92,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>4.2.0</version>
+      <version>4.2.1</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -104,7 +104,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.1.8</version>
+      <version>3.3.1</version>
       <scope>provided</scope>
     </dependency>
     <!-- Spring's annotations refer to it; without it the compiler warns. -->
@@ -135,7 +135,7 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.3.232</version>
+      <version>2.6.260</version>
       <scope>test</scope>
     </dependency>
     <dependency>

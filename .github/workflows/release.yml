@@ -16,7 +16,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - name: Put the wrapper's Maven on the PATH
+        run: ./mvnw -B -v | sed -n 's|^Maven home. \(.*\)|\1/bin|p' >>"$GITHUB_PATH"
       - run: dist/release
       - name: Check that the tag names this version
         run: test -e "target/release/pharos-${GITHUB_REF_NAME#v}.tar.gz"

@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
@@ -14,7 +14,7 @@
   <version>1</version>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <pharos.version>1.4.0</pharos.version>
   </properties>
 
@@ -47,12 +47,11 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-tracing-bridge-brave</artifactId>
     </dependency>
-    <!-- Boot 4 also needs:
+    <!-- Leave this out on Boot 3. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-micrometer-tracing-brave</artifactId>
     </dependency>
-    end of Boot 4 -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-validation</artifactId>

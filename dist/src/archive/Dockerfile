@@ -1,6 +1,6 @@
 # Build in the unpacked archive: docker build -t pharos .
-# Another base needs Java 17 or later, bash, coreutils, grep and useradd: --build-arg BASE=IMAGE
-ARG BASE=docker.io/library/eclipse-temurin:17.0.21.1_2-jre-noble
+# Another base needs Java 25 or later, bash, coreutils, grep and useradd: --build-arg BASE=IMAGE
+ARG BASE=docker.io/library/eclipse-temurin:25.0.3_9-jre-noble
 FROM ${BASE}
 LABEL org.opencontainers.image.title=Pharos org.opencontainers.image.licenses=Apache-2.0 \
       org.opencontainers.image.version=0.0.0-unversioned org.opencontainers.image.revision=unknown-commit

@@ -90,23 +90,24 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"17.0.9, false", "25, true"})
-    void passesOnlyOptionsThatTheJdkKnows(String version, boolean knowsUnsafeOption) throws Exception {
+    @CsvSource({"1.8.0_402, false", "17.0.9, false", "21, false", "25, true", "26.0.1, true"})
+    void refusesAnOldJavaWithTheRemedy(String version, boolean starts) throws Exception {
         Files.writeString(
                 Files.createDirectories(directory.resolve("jdk")).resolve("release"),
                 "JAVA_VERSION=\"" + version + "\"\n");
 
-        String options = run(Map.of("SHOW_OPTIONS", "1")).inputReader().readLine();
+        Process process = run(Map.of());
 
-        assertThat(options).contains("--enable-native-access", "-XX:+UseSerialGC");
-        assertThat(options.contains("--sun-misc-unsafe-memory-access")).isEqualTo(knowsUnsafeOption);
+        assertThat(process.inputReader().readLine())
+                .contains(starts ? "started" : "is Java " + version + "; install Java 25 or newer, or set JAVA_HOME");
+        assertThat(process.waitFor()).isEqualTo(starts ? 0 : 1);
     }
 
     @Test
     void openJ9GetsNoOptionOfWhichItWarns() throws Exception {
         Files.writeString(
                 Files.createDirectories(directory.resolve("jdk")).resolve("release"),
-                "IMPLEMENTOR=\"IBM Corporation\"\nJAVA_VERSION=\"17.0.9\"\nJVM_VARIANT=\"Openj9\"\n");
+                "IMPLEMENTOR=\"IBM Corporation\"\nJAVA_VERSION=\"25.0.3\"\nJVM_VARIANT=\"Openj9\"\n");
         Files.writeString(
                 Files.createDirectories(directory.resolve("app/target/pharos")).resolve("pharos.jsa"), "of HotSpot");
 

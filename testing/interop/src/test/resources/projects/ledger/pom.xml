@@ -25,7 +25,7 @@
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis</artifactId>
-      <version>3.5.19</version>
+      <version>3.6.0</version>
     </dependency>
     <dependency>
       <groupId>org.mybatis</groupId>
@@ -35,7 +35,7 @@
     <dependency>
       <groupId>com.alibaba</groupId>
       <artifactId>druid</artifactId>
-      <version>1.2.27</version>
+      <version>1.2.28</version>
     </dependency>
     <dependency>
       <groupId>com.mysql</groupId>

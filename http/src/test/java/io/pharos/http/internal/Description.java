@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ final class Description {
     static final ObjectMapper JSON = new ObjectMapper();
     static final JsonNode FILE = read();
 
-    private static final Map<JsonNode, JsonSchema> SCHEMAS = new ConcurrentHashMap<>();
+    private static final Map<JsonNode, Schema> SCHEMAS = new ConcurrentHashMap<>();
 
     private Description() {}
 
@@ -47,12 +48,12 @@ final class Description {
     }
 
     private static void check(JsonNode schema, JsonNode value) {
-        assertThat(SCHEMAS.computeIfAbsent(schema, Description::compile).validate(value))
+        assertThat(SCHEMAS.computeIfAbsent(schema, Description::compile).validate(value.toString(), InputFormat.JSON))
                 .as("%s", value)
                 .isEmpty();
     }
 
-    private static JsonSchema compile(JsonNode schema) {
+    private static Schema compile(JsonNode schema) {
         ObjectNode all = JSON.createObjectNode();
         all.putArray("allOf").add(schema);
         JsonNode components = FILE.get("components").deepCopy();
@@ -61,6 +62,7 @@ final class Description {
                 ((ObjectNode) type).put("additionalProperties", false);
             }
         }
-        return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V4).getSchema(all.set("components", components));
+        return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_4)
+                .getSchema(all.set("components", components).toString(), InputFormat.JSON);
     }
 }

@@ -23,38 +23,11 @@ final class SimulationJvm {
 
     private SimulationJvm() {}
 
-    /** The simulator uses the internals of this release's virtual threads. */
-    static Optional<Path> findJdk25() throws IOException {
-        List<Path> homes = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"))));
-        Optional.ofNullable(System.getenv("JAVA25_HOME")).map(Path::of).ifPresent(homes::add);
-        for (String directory : System.getenv("PATH").split(File.pathSeparator, -1)) {
-            // testing/suite/install-services provides this link.
-            Path java = Path.of(directory, "java25");
-            if (Files.exists(java)) {
-                homes.add(java.toRealPath().getParent().getParent());
-            }
-        }
-        for (Path parent : List.of(Path.of("/usr/lib/jvm"), Path.of("/Library/Java/JavaVirtualMachines"))) {
-            if (Files.isDirectory(parent)) {
-                try (Stream<Path> installed = Files.list(parent)) {
-                    installed.sorted().forEach(home -> homes.addAll(List.of(home, home.resolve("Contents/Home"))));
-                }
-            }
-        }
-        for (Path home : homes) {
-            Path release = home.resolve("release");
-            if (Files.exists(release) && Files.readString(release).matches("(?s).*JAVA_VERSION=\"25[.\"].*")) {
-                return Optional.of(home);
-            }
-        }
-        return Optional.empty();
-    }
-
     /** The directory is for the JVM's files, and for those of the simulated machines. The options override the forwarded properties. */
-    static ProcessBuilder prepare(Path jdk, Path directory, Class<?> main, List<String> options)
+    static ProcessBuilder prepare(Path directory, Class<?> main, List<String> options)
             throws IOException, URISyntaxException {
         List<String> command = new ArrayList<>(List.of(
-                jdk.resolve("bin/java").toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms512m",
                 "-Xmx3g",
                 "-XX:+UseSerialGC",

@@ -21,27 +21,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@link SimulationMain} on JDK 25, and reports each of its results as a test. */
+/** Runs {@link SimulationMain} in a JVM of its own, and reports each of its results as a test. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class SimulationTest {
     @TestFactory
     List<DynamicTest> simulation(@TempDir Path directory) throws Exception {
-        Optional<Path> jdk = SimulationJvm.findJdk25();
-        Prerequisites.require(jdk.isPresent(), "the simulation", "it needs JDK 25; install it, or set JAVA25_HOME");
+        Prerequisites.require(Runtime.version().feature() == 25, "the simulation", "it uses internals of JDK 25");
         return Soak.isRunning() && System.getProperty("scenario") == null
-                ? search(jdk.orElseThrow(), directory)
-                : run(SimulationJvm.prepare(jdk.orElseThrow(), directory, SimulationMain.class, List.of()));
+                ? search(directory)
+                : run(SimulationJvm.prepare(directory, SimulationMain.class, List.of()));
     }
 
     /** A long search takes several JVMs, one after the other. */
-    private static List<DynamicTest> search(Path jdk, Path directory) throws Exception {
+    private static List<DynamicTest> search(Path directory) throws Exception {
         List<DynamicTest> tests = new ArrayList<>();
         long minutes = Long.getLong("minutes", 10);
         long startNanos = System.nanoTime();
         for (long seed = Soak.seed(), left = minutes; left > 0; seed += SimulationMain.RUNS_PER_JVM) {
             List<String> options = List.of("-Dminutes=" + left, "-Dseed=" + seed);
-            tests.addAll(run(SimulationJvm.prepare(jdk, directory, SimulationMain.class, options)));
+            tests.addAll(run(SimulationJvm.prepare(directory, SimulationMain.class, options)));
             left = minutes - Duration.ofNanos(System.nanoTime() - startNanos).toMinutes();
         }
         return tests;

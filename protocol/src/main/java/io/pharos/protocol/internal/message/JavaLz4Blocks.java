@@ -1,8 +1,8 @@
 package io.pharos.protocol.internal.message;
 
-import io.airlift.compress.MalformedInputException;
-import io.airlift.compress.lz4.Lz4Compressor;
-import io.airlift.compress.lz4.Lz4Decompressor;
+import io.airlift.compress.v3.MalformedInputException;
+import io.airlift.compress.v3.lz4.Lz4JavaCompressor;
+import io.airlift.compress.v3.lz4.Lz4JavaDecompressor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -12,7 +12,7 @@ final class JavaLz4Blocks implements Lz4Blocks {
     public int compress(ByteBuffer source, int at, int length, ByteBuffer target, int targetAt) {
         ByteBuffer in = onHeap(source, at, length);
         // A compressor has state, so threads cannot share one.
-        return new Lz4Compressor()
+        return new Lz4JavaCompressor()
                 .compress(
                         in.array(),
                         in.arrayOffset(),
@@ -27,7 +27,7 @@ final class JavaLz4Blocks implements Lz4Blocks {
             throws IOException {
         ByteBuffer in = onHeap(source, at, length);
         try {
-            int written = new Lz4Decompressor()
+            int written = new Lz4JavaDecompressor()
                     .decompress(
                             in.array(),
                             in.arrayOffset(),

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Asks the kernel to read pages of a mapped file in the background, with {@code madvise(MADV_WILLNEED)}. One thread can
  * so keep many requests at the disk. Thread-safe.
  *
- * <p>Java 17 has no API for that alone: {@link MappedByteBuffer#load} also touches each page, which waits for the disk
+ * <p>Java has no API for that alone: {@link MappedByteBuffer#load} also touches each page, which waits for the disk
  * and delays garbage collections. This class calls its native part, and does nothing if the JVM denies that.
  */
 public final class PagePrefetch {

@@ -33,7 +33,7 @@ final class LedgerProject {
             project.edit(Shop.BOOT_3, bootRelease)
                     .build(
                             "package",
-                            "-Dmybatis-spring.version=" + (bootRelease.equals(Shop.BOOT_3) ? "3.0.5" : "4.0.0"));
+                            "-Dmybatis-spring.version=" + (bootRelease.equals(Shop.BOOT_3) ? "3.0.6" : "4.1.0"));
         }
         jar = directory.resolve("target/ledger.jar");
         List<URL> jars = new ArrayList<>();

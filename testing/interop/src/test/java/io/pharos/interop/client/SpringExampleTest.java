@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Spring Boot example on Boot 4. ReleaseTest runs its tests on its own Boot release. */
+/** The Spring Boot example on Boot 3. ReleaseTest runs its tests on its own Boot release. */
 @Tag(Tags.INTEGRATION)
 class SpringExampleTest {
     private static final Duration STARTUP = Duration.ofMinutes(5);
@@ -60,9 +60,9 @@ class SpringExampleTest {
     @BeforeAll
     static void build() throws Exception {
         try (OutsideProject project = new OutsideProject("spring-boot", directory)) {
-            buildOutput = project.edit(Shop.BOOT_3, Shop.BOOT_4)
-                    .edit("<!-- Boot 4 also needs:", "")
-                    .edit("end of Boot 4 -->", "")
+            buildOutput = project.edit(Shop.BOOT_4, Shop.BOOT_3)
+                    .edit("<!-- Leave this out on Boot 3. -->", "<!--")
+                    .edit("-tracing-brave</artifactId>\n    </dependency>", "-->")
                     .build("package");
         }
     }

@@ -18,7 +18,7 @@ public enum Release {
     V5_5_1("5.5.1");
 
     /**
-     * The packages that Apache RocketMQ's start scripts open on Java 17. TLS is disabled, because its servers would
+     * The packages that Apache RocketMQ's start scripts open. TLS is disabled, because its servers would
      * generate two key pairs at startup, which takes longer than the rest of the startup.
      */
     static final List<String> OPTIONS = List.of(

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** The Spring Boot applications in {@code projects/shop}, built outside the checkout. Each signs as the user of its name. */
 public final class Shop {
     public static final String BOOT_3 = "3.5.16";
-    public static final String BOOT_4 = "4.2.0";
+    public static final String BOOT_4 = "4.2.1";
     public static final String SECRET = "a-long-enough-secret";
 
     private static final String STARTER = "org.springframework.boot:spring-boot-starter-";
