@@ -70,9 +70,10 @@
     <test.jvm.opens></test.jvm.opens>
     <!-- For a module whose tests must not see an artifact that it compiles against. -->
     <test.excluded.artifact></test.excluded.artifact>
-    <!-- A regular expression for the source files that the static checks cover. -->
-    <checked.files>.*</checked.files>
-    <errorprone.options>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*|(?!${checked.files}).*</errorprone.options>
+    <!-- A regular expression for the source files that Error Prone leaves out, beside the generated ones. -->
+    <unchecked.files>none</unchecked.files>
+    <!-- Off: the name of an unused parameter often explains it, and the remedy for a mixed return type is Guava. -->
+    <errorprone.options>-Xplugin:ErrorProne -Xep:UnnamedVariable:OFF -Xep:MixedMutabilityReturnType:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*|${unchecked.files}</errorprone.options>
     <rocketmq.version>5.5.0</rocketmq.version>
 
     <aircompressor.version>3.18</aircompressor.version>
@@ -607,7 +608,7 @@
             </annotationProcessorPaths>
           </configuration>
           <executions>
-            <!-- Tests get the same checks, except NullAway. -->
+            <!-- Tests get the same checks, except NullAway, and may name their templates. -->
             <execution>
               <id>default-testCompile</id>
               <configuration>
@@ -616,7 +617,7 @@
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>${errorprone.options} -Xep:NullAway:OFF</arg>
+                  <arg>${errorprone.options} -Xep:NullAway:OFF -Xep:InlineFormatString:OFF</arg>
                 </compilerArgs>
               </configuration>
             </execution>

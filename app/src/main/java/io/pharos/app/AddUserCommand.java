@@ -64,12 +64,11 @@ final class AddUserCommand implements Callable<Integer> {
         return ClientCommand.DONE;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // Java 17 has no Console.isTerminal().
     private String password() throws IOException {
         Environment environment =
                 ((Environment.Provider) requireNonNull(spec).root().userObject()).environment();
         Console terminal = environment.inputIsTerminal() ? System.console() : null;
-        if (terminal != null) {
+        if (terminal != null && terminal.isTerminal()) {
             return new String(requireNonNullElse(terminal.readPassword("Password: "), new char[0]));
         }
         try {

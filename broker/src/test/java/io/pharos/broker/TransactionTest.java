@@ -23,6 +23,7 @@ import io.pharos.protocol.message.MessageRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -266,7 +267,8 @@ class TransactionTest {
         await().pollInterval(Duration.ofMillis(1))
                 .until(() -> !rig.bodies(TransactionFormat.DISCARD_TOPIC).isEmpty());
 
-        List<CompletableFuture<Command>> commits = Stream.concat(halves.stream(), halves.stream())
+        List<CompletableFuture<Command>> commits = Collections.nCopies(2, halves).stream()
+                .flatMap(List::stream)
                 .map(half -> rig.asking(half.end(GROUP, COMMIT, true)))
                 .toList();
 

@@ -86,6 +86,7 @@ final class OutboundMonitor {
     }
 
     /** Whether output that was queued at the last check has progressed since. */
+    @SuppressWarnings("ReferenceEquality")
     boolean madeProgress(Channel channel) {
         ChannelOutboundBuffer queue = channel.unsafe().outboundBuffer();
         Object first = queue == null ? null : queue.current();

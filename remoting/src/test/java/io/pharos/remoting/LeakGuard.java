@@ -58,6 +58,7 @@ public final class LeakGuard implements BeforeAllCallback, AfterAllCallback {
     }
 
     /** Returns when what was unreachable at the call has been enqueued. */
+    @SuppressWarnings("ReferenceEquality")
     private static void collectGarbage() throws InterruptedException {
         ReferenceQueue<Object> queue = new ReferenceQueue<>();
         // Twice, because the first sentinel may be enqueued before another reference of the same collection.

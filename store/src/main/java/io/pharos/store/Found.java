@@ -132,6 +132,7 @@ public final class Found {
         messages += count;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void addFromBlock(ByteBuffer view) {
         ByteBuffer last = buffers.isEmpty() ? null : buffers.get(buffers.size() - 1);
         byte[] block = view.array();

@@ -215,12 +215,12 @@ final class QueueReader {
         TagFilter filter = request.filter();
         long from = cursor.next();
         int scanned = limits.scannedEntries();
-        int wanted = request.isCounted() && filter == TagFilter.ALL
+        int wanted = request.isCounted() && filter.equals(TagFilter.ALL)
                 ? Math.min(Math.max(1, request.maxMessages()), scanned)
                 : scanned;
         Entries entries = new Entries(
                 (int) Math.min(max - from, wanted),
-                filter == TagFilter.ALL ? cursor.maxBufferedBytes() : Long.MAX_VALUE);
+                filter.equals(TagFilter.ALL) ? cursor.maxBufferedBytes() : Long.MAX_VALUE);
         // An entry of a batch topic stands for many messages, which only a counted read limits.
         queue.read(from, wanted < scanned ? Math.min(max, from + wanted) : max, entries);
         RangeLoader loader = new RangeLoader(entries, filter);
@@ -279,7 +279,8 @@ final class QueueReader {
                 isReadable = !mayBeOnDisk(physical) || segment.load(segment.index(physical), entries.size(i));
                 record = isReadable ? intactRecord(segment, entries, i) : null;
             }
-            boolean isTagMatched = entries.hasCommonCode(i) || cursor.request().filter() == TagFilter.ALL;
+            boolean isTagMatched =
+                    entries.hasCommonCode(i) || cursor.request().filter().equals(TagFilter.ALL);
             if (record == null) {
                 cursor.skip(physical, entries.offset(i), entries.end(i));
             } else if (entries.isBatched() && InnerBatch.isBatch(record.sysFlag())) {

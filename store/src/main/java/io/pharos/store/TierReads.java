@@ -60,7 +60,7 @@ final class TierReads {
     private static boolean offer(ReadCursor cursor, MessageRecord record) {
         TagFilter filter = cursor.request().filter();
         if (!InnerBatch.isBatch(record.sysFlag())) {
-            cursor.offerSingle(record, null, filter == TagFilter.ALL);
+            cursor.offerSingle(record, null, filter.equals(TagFilter.ALL));
             return true;
         }
         long end = InnerBatch.endOffset(record);
@@ -69,7 +69,7 @@ final class TierReads {
             cursor.skipTo(end);
             return true;
         }
-        return cursor.offerBatch(record, null, code != 0 || filter == TagFilter.ALL, end);
+        return cursor.offerBatch(record, null, code != 0 || filter.equals(TagFilter.ALL), end);
     }
 
     private static long tagsCode(MessageRecord record) {

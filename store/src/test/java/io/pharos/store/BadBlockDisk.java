@@ -1,6 +1,5 @@
 package io.pharos.store;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -84,7 +83,7 @@ final class BadBlockDisk extends FilterFileSystemProvider {
     public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
             throws IOException {
         boolean isAffected = path.toString().contains(affectedPath);
-        boolean isDirect = options.contains(ExtendedOpenOption.DIRECT);
+        boolean isDirect = options.stream().anyMatch(option -> option.toString().equals("DIRECT"));
         return new FilterFileChannel(super.newFileChannel(path, options, attributes)) {
             @Override
             public int read(ByteBuffer into, long position) throws IOException {

@@ -128,7 +128,7 @@ final class RabbitQueue implements WorkQueue, ProduceTarget {
                 tally.await();
             }
 
-            /** Unacknowledged messages return to the queue. */
+            // Unacknowledged messages return to the queue.
             @Override
             public void rest() throws IOException {
                 // A channel under flow control holds acknowledgements back. Cancelling sends them, and closing does

@@ -41,7 +41,7 @@ class OffsetsProperties {
         RESTART
     }
 
-    private record Step(Kind kind, String group, String topic, int queueId, long offset) {}
+    record Step(Kind kind, String group, String topic, int queueId, long offset) {}
 
     private record Key(String group, String topic, int queueId) {}
 

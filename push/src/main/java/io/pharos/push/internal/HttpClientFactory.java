@@ -61,7 +61,7 @@ final class HttpClientFactory {
 
     private static SSLContext tls(List<Certificate> authorities) {
         if (authorities.isEmpty()) {
-            return SSLContexts.createSystemDefault();
+            return SSLContexts.createDefault();
         }
         try {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());

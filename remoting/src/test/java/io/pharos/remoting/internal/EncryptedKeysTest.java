@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class EncryptedKeysTest {
-    private record Sample(String options, String certificate, String key) {
+    record Sample(String options, String certificate, String key) {
         String password() {
             return options.startsWith("non-ASCII") ? "密码ä" : "secret";
         }

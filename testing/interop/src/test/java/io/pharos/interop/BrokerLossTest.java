@@ -146,7 +146,7 @@ class BrokerLossTest {
         return OURS.child()
                 .files()
                 .filter(file -> file.toString().matches(".*/routes\\.gen-\\d+"))
-                .max(Comparator.comparing(file -> file.toFile().lastModified()))
+                .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
                 .orElseThrow();
     }
 

@@ -142,8 +142,8 @@ final class MemberChecks {
                     List<String> values = byBroker.values().stream()
                             .flatMap(settings -> Stream.ofNullable(settings.get(key)))
                             .toList();
-                    String value =
-                            Collections.max(values, Comparator.comparing(each -> Collections.frequency(values, each)));
+                    String value = Collections.max(
+                            values, Comparator.comparingInt(each -> Collections.frequency(values, each)));
                     if (Collections.frequency(values, value) < byBroker.size()) {
                         command.append(
                                 switch (key) {

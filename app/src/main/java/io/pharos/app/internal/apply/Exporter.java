@@ -44,7 +44,7 @@ final class Exporter {
                 .setSplitLines(false)
                 .build();
         StandardRepresenter representer = new StandardRepresenter(settings) {
-            /** Invisible characters are printed as escapes, which YAML reads only between double quotes. */
+            // Invisible characters are printed as escapes, which YAML reads only between double quotes.
             @Override
             protected Node representScalar(Tag tag, String value, ScalarStyle style) {
                 return super.representScalar(

@@ -1,5 +1,6 @@
 package io.pharos.app.internal.cli;
 
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -42,14 +43,14 @@ public record Environment(
         return new Environment(Map.of(), InputStream.nullInputStream(), false, false);
     }
 
-    @SuppressWarnings("SystemConsoleNull") // Java 17 has no Console.isTerminal().
     private static boolean isTerminal(int descriptor) {
         try {
             String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
                     .toString();
             return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
         } catch (IOException notLinux) {
-            return System.console() != null;
+            Console console = System.console();
+            return console != null && console.isTerminal();
         }
     }
 }

@@ -59,7 +59,7 @@ public final class TransactionCommand extends CommandGroup {
         }
     }
 
-    private abstract static class Resolve extends DestructiveCommand {
+    abstract static class Resolve extends DestructiveCommand {
         @Parameters(paramLabel = "ID", description = "The transaction's message id.")
         private String id = "";
 

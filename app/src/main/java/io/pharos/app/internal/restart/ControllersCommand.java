@@ -19,7 +19,7 @@ public final class ControllersCommand extends CommandGroup {
     private static final String NEW_ID = "The new controller's controllerDLegerSelfId.";
     private static final String NEW_ADDRESS = "Its HOST:PORT, as in its own controllerDLegerPeers.";
 
-    private abstract static class Change extends MembershipCommand {
+    abstract static class Change extends MembershipCommand {
         abstract void apply(ControllerChanges changes) throws InterruptedException;
 
         @Override

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 public final class ReplicaCommands {
     private ReplicaCommands() {}
 
-    private abstract static class Change extends MembershipCommand {
+    abstract static class Change extends MembershipCommand {
         @Parameters(index = "0", paramLabel = "BROKER", description = "The group's brokerName.")
         String broker = "";
 
@@ -27,7 +27,7 @@ public final class ReplicaCommands {
         }
     }
 
-    private abstract static class Removal extends Change {
+    abstract static class Removal extends Change {
         @Parameters(
                 index = "1",
                 paramLabel = "ID",

@@ -1236,7 +1236,7 @@ class CatalogTest {
     private static long exchangeCpuNanos() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches(".*(catalog|cluster|lookups|broker).*"))
-                .mapToLong(thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
+                .mapToLong(thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()))
                 .sum();
     }
 }

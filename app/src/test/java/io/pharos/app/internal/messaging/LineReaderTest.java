@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ class LineReaderTest {
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void byteOrderMarkAndLineEndsAreNotPartOfTheBody(String charset) throws IOException {
         for (String end : List.of("\n", "\r\n", "\r")) {
-            assertThat(lines(String.join(end, "\uFEFFZürich", "", "上海", "").getBytes(charset)))
+            assertThat(lines(String.join(end, "\uFEFFZürich", "", "上海", "").getBytes(Charset.forName(charset))))
                     .containsExactly("Zürich", "", "上海");
         }
     }
@@ -35,7 +36,8 @@ class LineReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "X-UTF-32LE-BOM"})
     void otherWideEncodingsAreRefused(String charset) {
-        assertThatThrownBy(() -> lines("one\ntwo\n".getBytes(charset))).hasMessageContaining("convert it to UTF-8");
+        assertThatThrownBy(() -> lines("one\ntwo\n".getBytes(Charset.forName(charset))))
+                .hasMessageContaining("convert it to UTF-8");
     }
 
     @Test

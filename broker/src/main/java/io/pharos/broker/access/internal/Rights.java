@@ -22,7 +22,7 @@ public final class Rights {
                     rule -> rule.entry.policy())
             .thenComparing(rule -> rule.entry.resource().type() == AclResource.Type.ANY)
             .thenComparing(rule -> rule.entry.resource().prefix())
-            .thenComparing(rule -> -rule.entry.resource().name().length())
+            .thenComparingInt(rule -> -rule.entry.resource().name().length())
             .thenComparing(rule -> rule.entry.allow());
 
     static final Rights NONE = new Rights(List.of());

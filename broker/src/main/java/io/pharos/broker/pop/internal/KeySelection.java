@@ -180,7 +180,7 @@ final class KeySelection {
                 queue.name,
                 from,
                 count,
-                filter == TagFilter.ALL ? filter : new Until(filter, from + count),
+                filter.equals(TagFilter.ALL) ? filter : new Until(filter, from + count),
                 from + count,
                 true);
         if (found == null || found.next() <= from) {

@@ -405,7 +405,7 @@ final class PopPlan {
      */
     private @Nullable ReadResult readOn(GroupQueue key, ReadResult last, TagFilter filter) {
         boolean mayContinue =
-                poll.bulkMessages() > 0 && filter == TagFilter.ALL && pacer == null && last.messages() > 1;
+                poll.bulkMessages() > 0 && filter.equals(TagFilter.ALL) && pacer == null && last.messages() > 1;
         if (!mayContinue || isFull() || last.next() >= last.max()) {
             return null;
         }

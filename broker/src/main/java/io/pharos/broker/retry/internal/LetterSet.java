@@ -139,7 +139,7 @@ public abstract class LetterSet implements EncodedComponent {
     @Override
     public Snapshot snapshot() {
         Map<QueueName, long[]> captured =
-                new TreeMap<>(Comparator.comparing(QueueName::topic).thenComparing(QueueName::queueId));
+                new TreeMap<>(Comparator.comparing(QueueName::topic).thenComparingInt(QueueName::queueId));
         captured.putAll(queues);
         return format.snapshot(out -> captured.forEach((queue, offsets) ->
                 write(out, queue, 0, Arrays.stream(offsets).boxed().toList())));

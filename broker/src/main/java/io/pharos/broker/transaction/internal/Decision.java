@@ -1,11 +1,13 @@
 package io.pharos.broker.transaction.internal;
 
+import io.pharos.broker.message.internal.TransactionFormat;
+
 /** How a transaction ends. */
 public enum Decision {
     COMMIT("committed"),
     ROLLBACK("rolled back"),
 
-    /** No producer decided in time. The message goes to {@link HalfMessages#DISCARD_TOPIC}, and can still be decided. */
+    /** No producer decided in time. The message goes to {@link TransactionFormat#DISCARD_TOPIC}, and can still be decided. */
     DISCARD("discarded");
 
     private final String participle;

@@ -70,7 +70,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     /**
      * Creates the work.
      *
-     * @param progress stores the offset of {@link HalfMessages#GROUP} in a topic
+     * @param progress stores the offset of {@link TransactionFormat#GROUP} in a topic
      */
     public TransactionChecks(
             TransactionTable table,

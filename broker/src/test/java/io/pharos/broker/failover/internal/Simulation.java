@@ -110,6 +110,7 @@ final class Simulation extends SimGroup {
         return controllers.group();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private String failOverAfterRestore() {
         checker.violation = lossAfterHealing();
         loaded = true;
@@ -191,6 +192,7 @@ final class Simulation extends SimGroup {
     }
 
     /** Strikes while a slave joins the set: the master hears no decision, the slave no records, and the others die. */
+    @SuppressWarnings("ReferenceEquality")
     private void ambush(SimWorld.Program from, Request request) {
         if (!faulty
                 || !(request instanceof ReplicaHeartbeat heartbeat)

@@ -138,21 +138,23 @@ final class CodecTranscript {
 
     /** Unlike {@code toString}, it shows the content of buffers, and does not depend on the order of a hash table. */
     private static String show(@Nullable Object value) {
-        if (value instanceof ByteBuffer bytes) {
-            return StandardCharsets.ISO_8859_1.decode(bytes.duplicate()).toString();
-        } else if (value instanceof Map<?, ?> map) {
-            return show(map.entrySet().stream()
-                    .map(entry -> show(entry.getKey()) + "=" + show(entry.getValue()))
-                    .sorted()
-                    .toList());
-        } else if (value instanceof Collection<?> all) {
-            Stream<String> shown = all.stream().map(CodecTranscript::show);
-            return (all instanceof List ? shown : shown.sorted()).toList().toString();
-        } else if (value instanceof Record) {
-            return show(Stream.of(value.getClass().getRecordComponents())
-                    .map(component -> ReflectionSupport.invokeMethod(component.getAccessor(), value))
-                    .toList());
-        }
-        return String.valueOf(value);
+        return switch (value) {
+            case ByteBuffer bytes ->
+                StandardCharsets.ISO_8859_1.decode(bytes.duplicate()).toString();
+            case Map<?, ?> map ->
+                show(map.entrySet().stream()
+                        .map(entry -> show(entry.getKey()) + "=" + show(entry.getValue()))
+                        .sorted()
+                        .toList());
+            case Collection<?> all -> {
+                Stream<String> shown = all.stream().map(CodecTranscript::show);
+                yield (all instanceof List ? shown : shown.sorted()).toList().toString();
+            }
+            case Record _ ->
+                show(Stream.of(value.getClass().getRecordComponents())
+                        .map(component -> ReflectionSupport.invokeMethod(component.getAccessor(), value))
+                        .toList());
+            case null, default -> String.valueOf(value);
+        };
     }
 }

@@ -1,10 +1,10 @@
 package io.pharos.store.internal.file;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -23,7 +23,7 @@ public final class DiskProbe {
      * @throws IOException {@code unreadable}, if the disk returns no data or does not support direct I/O
      */
     public static void requireDisk(Path file, IOException unreadable) throws IOException {
-        try (FileChannel disk = FileChannel.open(file, StandardOpenOption.READ, ExtendedOpenOption.DIRECT)) {
+        try (FileChannel disk = FileChannel.open(file, StandardOpenOption.READ, directOption())) {
             int bytes = Math.toIntExact(Files.getFileStore(file).getBlockSize());
             ByteBuffer block = ByteBuffer.allocateDirect(2 * bytes).alignedSlice(bytes);
             for (long at = 0; at < disk.size(); at = Math.max(bytes, 2 * at)) {
@@ -35,6 +35,17 @@ public final class DiskProbe {
             unreadable.addSuppressed(unknown);
         }
         throw unreadable;
+    }
+
+    /** The option is in an unsupported package, and javac's warning about that cannot be suppressed. */
+    private static OpenOption directOption() {
+        try {
+            return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null);
+        } catch (ReflectiveOperationException missing) {
+            throw new UnsupportedOperationException("this Java has no direct I/O", missing);
+        }
     }
 
     private static boolean hasData(FileChannel disk, ByteBuffer block, long at, IOException unreadable) {

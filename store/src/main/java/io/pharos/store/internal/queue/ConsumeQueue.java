@@ -234,6 +234,7 @@ public final class ConsumeQueue {
      * @param to the offset after the last message
      * @param into receives as many entries as exist and fit
      */
+    @SuppressWarnings("ReferenceEquality")
     public void read(long from, long to, Entries into) throws IOException {
         QueueIndex used;
         do {

@@ -154,6 +154,7 @@ public final class Queues {
         return queue != null ? queue : findOrCreate(new QueueKey(topic, queueId));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private ConsumeQueue findOrCreate(QueueKey name) throws IOException {
         while (true) {
             Map<Integer, ConsumeQueue> queues =

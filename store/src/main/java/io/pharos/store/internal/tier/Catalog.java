@@ -199,21 +199,18 @@ public final class Catalog {
 
     /** Applies the change of the record at a log offset. */
     public void apply(CatalogChange change, long offset) {
-        if (change instanceof CatalogChange.Claim claim) {
-            identity = identity == null || claim.identity().succeeds(identity) ? claim.identity() : identity;
-        } else if (change instanceof CatalogChange.Intent intent) {
-            intended.forEach(key -> tombstones.put(key, new Tombstone(offset, intent.millis())));
-            intended = intent.keys();
-        } else if (change instanceof CatalogChange.Commit commit) {
-            commit(commit);
-        } else if (change instanceof CatalogChange.CommitBackup commit) {
-            commit(commit.backup(), offset);
-        } else if (change instanceof CatalogChange.Expire expire) {
-            expire(expire, offset);
-        } else if (change instanceof CatalogChange.Done done) {
-            done.keys().forEach(tombstones::remove);
-        } else {
-            clear();
+        switch (change) {
+            case CatalogChange.Claim claim ->
+                identity = identity == null || claim.identity().succeeds(identity) ? claim.identity() : identity;
+            case CatalogChange.Intent intent -> {
+                intended.forEach(key -> tombstones.put(key, new Tombstone(offset, intent.millis())));
+                intended = intent.keys();
+            }
+            case CatalogChange.Commit commit -> commit(commit);
+            case CatalogChange.CommitBackup commit -> commit(commit.backup(), offset);
+            case CatalogChange.Expire expire -> expire(expire, offset);
+            case CatalogChange.Done done -> done.keys().forEach(tombstones::remove);
+            case CatalogChange.Detach _ -> clear();
         }
     }
 

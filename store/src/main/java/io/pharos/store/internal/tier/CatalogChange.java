@@ -52,31 +52,37 @@ public sealed interface CatalogChange {
     }
 
     private static void write(CatalogChange change, DataOutput out) throws IOException {
-        if (change instanceof Claim claim) {
-            out.writeByte(1);
-            claim.identity.write(out);
-        } else if (change instanceof Intent intent) {
-            out.writeByte(2);
-            Wire.writeList(intent.keys, out, (key, to) -> to.writeUTF(key));
-            out.writeLong(intent.millis);
-        } else if (change instanceof Commit commit) {
-            out.writeByte(3);
-            out.writeLong(commit.previous);
-            out.writeLong(commit.to);
-            Wire.writeList(commit.packs, out, Pack::write);
-            Wire.writeList(commit.spans, out, QueueSpan::write);
-        } else if (change instanceof CommitBackup commit) {
-            out.writeByte(4);
-            commit.backup.write(out);
-        } else if (change instanceof Expire expire) {
-            out.writeByte(5);
-            expire.pack.write(out);
-            Wire.writeList(expire.spans, out, QueueSpan::write);
-        } else if (change instanceof Done done) {
-            out.writeByte(6);
-            Wire.writeList(done.keys, out, (key, to) -> to.writeUTF(key));
-        } else {
-            out.writeByte(7);
+        switch (change) {
+            case Claim claim -> {
+                out.writeByte(1);
+                claim.identity.write(out);
+            }
+            case Intent intent -> {
+                out.writeByte(2);
+                Wire.writeList(intent.keys, out, (key, to) -> to.writeUTF(key));
+                out.writeLong(intent.millis);
+            }
+            case Commit commit -> {
+                out.writeByte(3);
+                out.writeLong(commit.previous);
+                out.writeLong(commit.to);
+                Wire.writeList(commit.packs, out, Pack::write);
+                Wire.writeList(commit.spans, out, QueueSpan::write);
+            }
+            case CommitBackup commit -> {
+                out.writeByte(4);
+                commit.backup.write(out);
+            }
+            case Expire expire -> {
+                out.writeByte(5);
+                expire.pack.write(out);
+                Wire.writeList(expire.spans, out, QueueSpan::write);
+            }
+            case Done done -> {
+                out.writeByte(6);
+                Wire.writeList(done.keys, out, (key, to) -> to.writeUTF(key));
+            }
+            case Detach _ -> out.writeByte(7);
         }
     }
 

@@ -160,7 +160,7 @@ class MovedKeysInteropTest {
                 run("broker add " + name + " -y");
                 balanced.add(ports.get(name));
             }
-            balanced.remove(ports.get("a"));
+            balanced.removeIf(ports.get("a")::equals);
             if (run == Run.FROM_RELEASE_1_3_0) {
                 assertThat(nameServers.get(0).route("orders").body()).containsPattern("orderTopicConf[^,]*c:");
                 build = Lab.ownClasspath();

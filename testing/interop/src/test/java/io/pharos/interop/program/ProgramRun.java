@@ -94,42 +94,39 @@ final class ProgramRun {
     void run(Step step) {
         attempt(step.toString(), () -> {
             history.reached(step);
-            if (step instanceof Step.Send send) {
-                traffic.sendToAll(send.count());
-            } else if (step instanceof Step.SendKeys send) {
-                traffic.sendKeys(send.count());
-            } else if (step instanceof Step.SendToOneQueue send) {
-                // A bad message that the group may get or not would leave open whether it is blocked.
-                boolean isKnown = send.first() != Outcome.BAD
-                        || program.from() == From.FIRST
-                        || history.model().hasStarted(0);
-                traffic.sendToFirstQueue(isKnown ? send.first() : Outcome.GOOD);
-            } else if (step instanceof Step.Start start) {
-                start(start.member());
-            } else if (step instanceof Step.StartInOutage start) {
-                startsInOutage.add(start.member());
-            } else if (step instanceof Step.StartPopping start) {
-                startPopping(start.member());
-            } else if (step instanceof Step.Stop stop) {
-                stop(stop.member());
-            } else if (step instanceof Step.Lane change) {
-                // The group's start is fixed by a member of its own, and an ordered canary waits for that member.
-                if (running.isEmpty()) {
-                    start(0);
+            switch (step) {
+                case Step.Send send -> traffic.sendToAll(send.count());
+                case Step.SendKeys send -> traffic.sendKeys(send.count());
+                case Step.SendToOneQueue send -> {
+                    // A bad message that the group may get or not would leave open whether it is blocked.
+                    boolean isKnown = send.first() != Outcome.BAD
+                            || program.from() == From.FIRST
+                            || history.model().hasStarted(0);
+                    traffic.sendToFirstQueue(isKnown ? send.first() : Outcome.GOOD);
                 }
-                observer.expectDelay();
-                canary.run(change, traffic);
-            } else if (step instanceof Step.ShareQueues share) {
-                history.add("the queues are assigned anew", Model::disturbed);
-                observer.expectDelay();
-                traffic.shareQueues(share.members());
-            } else if (step instanceof Step.Incident incident) {
-                run(incident);
-            } else if (step instanceof Step.Reset reset) {
-                canary.close();
-                reset(reset.tool(), reset.to());
-            } else {
-                run((Simple) step);
+                case Step.Start start -> start(start.member());
+                case Step.StartInOutage start -> startsInOutage.add(start.member());
+                case Step.StartPopping start -> startPopping(start.member());
+                case Step.Stop stop -> stop(stop.member());
+                case Step.Lane change -> {
+                    // The group's start is fixed by a member of its own, and an ordered canary waits for that member.
+                    if (running.isEmpty()) {
+                        start(0);
+                    }
+                    observer.expectDelay();
+                    canary.run(change, traffic);
+                }
+                case Step.ShareQueues share -> {
+                    history.add("the queues are assigned anew", Model::disturbed);
+                    observer.expectDelay();
+                    traffic.shareQueues(share.members());
+                }
+                case Step.Incident incident -> run(incident);
+                case Step.Reset reset -> {
+                    canary.close();
+                    reset(reset.tool(), reset.to());
+                }
+                default -> run((Simple) step);
             }
         });
     }

@@ -113,7 +113,7 @@ final class ApacheApplications {
             case 0 -> (queues, message, same) -> queues.get(scramble(key + "/" + queues.size()) % queues.size());
             case 1 ->
                 (queues, message, same) ->
-                        Collections.max(queues, Comparator.comparing(queue -> scramble(key + queue)));
+                        Collections.max(queues, Comparator.comparingInt(queue -> scramble(key + queue)));
             default -> new SelectMessageQueueByHash();
         };
     }

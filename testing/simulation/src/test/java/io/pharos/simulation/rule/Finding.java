@@ -1,5 +1,6 @@
 package io.pharos.simulation.rule;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -76,6 +77,7 @@ public record Finding(Kind kind, String subject, String detail) {
         }
     }
 
+    @FormatMethod
     static Finding of(Kind kind, String subject, String format, Object... arguments) {
         return new Finding(kind, subject, String.format(Locale.ROOT, format, arguments));
     }

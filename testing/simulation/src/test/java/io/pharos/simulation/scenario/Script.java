@@ -1,5 +1,6 @@
 package io.pharos.simulation.scenario;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,6 +65,7 @@ final class Script {
         add("wait %d", between(minSeconds, maxSeconds));
     }
 
+    @FormatMethod
     void add(String format, Object... arguments) {
         steps.add(Step.parse(String.format(Locale.ROOT, format, arguments)));
     }

@@ -43,6 +43,7 @@ public final class Agent implements ClassFileTransformer {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public byte @Nullable [] transform(
             @Nullable ClassLoader loader, @Nullable String name, Class<?> old, ProtectionDomain domain, byte[] bytes) {
         try {

@@ -170,7 +170,7 @@ public final class Simulator {
             return;
         }
         SimulatedThread thread = new SimulatedThread(this, process, visible);
-        if (byVisibleThread.putIfAbsent(visible.getId(), thread) != null) {
+        if (byVisibleThread.putIfAbsent(visible.threadId(), thread) != null) {
             throw new IllegalThreadStateException(visible.getName() + " has already started");
         }
         process.threads.add(thread);
@@ -178,7 +178,7 @@ public final class Simulator {
     }
 
     void forget(SimulatedThread thread) {
-        byVisibleThread.remove(thread.visible.getId());
+        byVisibleThread.remove(thread.visible.threadId());
         thread.process.threads.remove(thread);
         atMonitors.remove(thread);
     }
@@ -206,7 +206,7 @@ public final class Simulator {
 
     /** The thread that runs the code of the given one. Any thread may call this. */
     public Thread actualThread(Thread visible) {
-        SimulatedThread thread = byVisibleThread.get(visible.getId());
+        SimulatedThread thread = byVisibleThread.get(visible.threadId());
         return thread == null ? visible : thread.virtual;
     }
 
