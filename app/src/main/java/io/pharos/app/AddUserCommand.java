@@ -64,11 +64,12 @@ final class AddUserCommand implements Callable<Integer> {
         return ClientCommand.DONE;
     }
 
+    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal again.
     private String password() throws IOException {
         Environment environment =
                 ((Environment.Provider) requireNonNull(spec).root().userObject()).environment();
         Console terminal = environment.inputIsTerminal() ? System.console() : null;
-        if (terminal != null && terminal.isTerminal()) {
+        if (terminal != null) {
             return new String(requireNonNullElse(terminal.readPassword("Password: "), new char[0]));
         }
         try {

@@ -1,6 +1,5 @@
 package io.pharos.app.internal.cli;
 
-import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,14 +42,14 @@ public record Environment(
         return new Environment(Map.of(), InputStream.nullInputStream(), false, false);
     }
 
+    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal again.
     private static boolean isTerminal(int descriptor) {
         try {
             String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
                     .toString();
             return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
         } catch (IOException notLinux) {
-            Console console = System.console();
-            return console != null && console.isTerminal();
+            return System.console() != null;
         }
     }
 }
