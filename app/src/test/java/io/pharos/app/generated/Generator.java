@@ -119,7 +119,13 @@ final class Generator {
                         case 5 -> List.of(dice.flip() ? new MoveSteps.SendKeys() : new MoveSteps.FinishAll());
                         case 6, 7 -> List.of(new MoveSteps.Finish(dice.flip()));
                         case 8 -> List.of(new MoveSteps.SendWhileStopped(broker, dice.flip()));
-                        default -> List.of(new MoveSteps.Receive(broker, dice.oneOf(1, 4, 32)));
+                        default ->
+                            kind == KeyedApplication.Kind.LITE || dice.flip()
+                                    ? List.of(new MoveSteps.Receive(broker, dice.oneOf(1, 4, 32)))
+                                    : List.of(
+                                            new MoveSteps.Receive(broker, 32),
+                                            new MoveSteps.Finish(true),
+                                            new MoveSteps.PullOnce(broker));
                     });
         }
         steps.addAll(List.of(

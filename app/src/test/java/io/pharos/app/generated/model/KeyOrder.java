@@ -25,7 +25,15 @@ public final class KeyOrder {
         for (Message message : response) {
             List<Message> ofKey = unfinished.get(keys.get(message));
             Rule.ORDER.check(ofKey.contains(message) && held.add(message), () -> message + " was delivered again");
-            List<Message> earlier = ofKey.subList(0, ofKey.indexOf(message));
+        }
+        checkOrder(response);
+    }
+
+    /** Checks a response that may repeat finished messages, and whose consumer finishes none. */
+    public void checkOrder(List<Message> response) {
+        for (Message message : response) {
+            List<Message> ofKey = unfinished.get(keys.get(message));
+            List<Message> earlier = ofKey.subList(0, Math.max(0, ofKey.indexOf(message)));
             Rule.ORDER.check(
                     response.subList(0, response.indexOf(message)).containsAll(earlier),
                     () -> message + " of key " + keys.get(message) + " has overtaken " + earlier);

@@ -18,10 +18,12 @@ import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.app.generated.client.KeyedApplication;
+import io.pharos.app.generated.client.RawPullConsumer;
 import io.pharos.app.generated.cluster.Patience;
 import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.KeyOrder;
 import io.pharos.app.generated.model.Message;
+import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
 import io.pharos.base.Clock;
 import io.pharos.client.internal.Route;
@@ -169,6 +171,33 @@ public final class MoveSteps {
             for (int attempt = 1; !receive(world, broker, max) && attempt < ATTEMPTS; attempt++) {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
+        }
+    }
+
+    /** A consumer that pulls starts beside the one that pops, and stops before it has finished anything. */
+    public record PullOnce(String broker) implements Step {
+        @Override
+        public String sentence() {
+            return "Pull each queue of " + broker + " once";
+        }
+
+        @Override
+        public boolean isPossible(World world) {
+            return world.moves != null && world.isUp(broker);
+        }
+
+        @Override
+        public void run(World world) {
+            RawPullConsumer consumer = new RawPullConsumer(world.wire("puller"), GROUP, 1, true);
+            consumer.heartbeat(broker, List.of(TOPIC));
+            for (int id = 0; id < world.moves.readQueues; id++) {
+                QueueRef queue = new QueueRef(TOPIC, broker, id);
+                consumer.takeOver(queue, false);
+                world.moves.order.checkOrder(consumer.pull(queue, 32).deliveries().stream()
+                        .map(Delivery::message)
+                        .toList());
+            }
+            consumer.stop(List.of(broker));
         }
     }
 
