@@ -1,6 +1,5 @@
 package io.pharos.simulation.rule;
 
-import com.google.errorprone.annotations.FormatMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -77,7 +76,7 @@ public record Finding(Kind kind, String subject, String detail) {
         }
     }
 
-    @FormatMethod
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone would take the subject for the format.
     static Finding of(Kind kind, String subject, String format, Object... arguments) {
         return new Finding(kind, subject, String.format(Locale.ROOT, format, arguments));
     }

@@ -1,6 +1,5 @@
 package io.pharos.simulation.scenario;
 
-import com.google.errorprone.annotations.FormatMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +64,7 @@ final class Script {
         add("wait %d", between(minSeconds, maxSeconds));
     }
 
-    @FormatMethod
+    @SuppressWarnings("AnnotateFormatMethod") // Some callers compute the format.
     void add(String format, Object... arguments) {
         steps.add(Step.parse(String.format(Locale.ROOT, format, arguments)));
     }
