@@ -36,6 +36,10 @@ public final class PemFiles {
     public static X509Certificate[] certificates(byte[] pem) throws IOException, GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
         String text = textOf(pem);
+        // The JDK would return the certificates before such a block, which are only a part of the chain.
+        if (CERTIFICATE.matcher(text).results().anyMatch(block -> block.group(2) == null)) {
+            throw new GeneralSecurityException("a certificate in the file has no END line");
+        }
         String blocks = CERTIFICATE
                 .matcher(text)
                 .results()
