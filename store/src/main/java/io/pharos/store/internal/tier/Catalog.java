@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -354,7 +355,12 @@ public final class Catalog {
             to.writeLong(tombstone.offset);
             to.writeLong(tombstone.abandonedMillis);
         });
-        Wire.writeList(queues.entrySet(), out, (queue, to) -> {
+        // The hash code of a record differs between JDKs, and equal states must have equal bytes.
+        List<Map.Entry<QueueKey, Extent>> sorted = queues.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(
+                        Comparator.comparing(QueueKey::topic).thenComparingInt(QueueKey::queueId)))
+                .toList();
+        Wire.writeList(sorted, out, (queue, to) -> {
             PackIndex.writeQueue(queue.getKey(), to);
             to.writeLong(queue.getValue().first);
             to.writeLong(queue.getValue().since);
@@ -362,7 +368,7 @@ public final class Catalog {
         });
         // Earlier builds stop reading here.
         Wire.writeList(
-                queues.entrySet().stream()
+                sorted.stream()
                         .filter(queue -> queue.getValue().gaps.size() > 0)
                         .toList(),
                 out,
