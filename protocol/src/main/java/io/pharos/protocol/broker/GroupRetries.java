@@ -26,7 +26,7 @@ final class GroupRetries {
             // mqadmin sends the default with every update, so that ends the backoff only together with the limit.
             boolean ends = requested.equals(ApacheBackoff.DEFAULT)
                     ? maxRetries == RetryPolicy.DEFAULT_RETRIES
-                            && RetryPolicy.of(before).limitsApacheClients()
+                            && before.others().containsKey(RetryPolicy.LIMIT_MEMBER)
                     : !requested.equals(ApacheBackoff.of(old));
             if (ends) {
                 attributes.remove(RetryBackoff.ATTRIBUTE);

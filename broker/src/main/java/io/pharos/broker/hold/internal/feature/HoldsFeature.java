@@ -80,7 +80,7 @@ public final class HoldsFeature implements Feature {
         broker.job(held.job());
         broker.wayBack(WayBack.resumes(
                         "Topics that keep messages until they are consumed",
-                        "Unread messages are deleted by fileReservedTime.")
+                        "Unread messages are deleted by fileReservedTime. Apache RocketMQ cannot remove the attributes, so do that first.")
                 .naming(() -> holders.configured().keySet())
                 .checking(GetWayBack.Kind.LOSS, this::lostOnTheWayBack));
         broker.metrics(this::register);
