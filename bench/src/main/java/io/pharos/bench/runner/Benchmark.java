@@ -19,9 +19,6 @@ import picocli.CommandLine.Spec;
 /** A command of {@code bench/run}: it starts the subjects of each selected workload, and hands them to the {@link Runner}. */
 @Command(mixinStandardHelpOptions = true, showDefaultValues = true)
 public abstract class Benchmark implements Callable<Integer> {
-    /** The results of another JDK have a file of their own. */
-    private static final int USUAL_JDK = 17;
-
     @Option(names = "--works", split = ",", description = "the workloads")
     private List<String> works;
 
@@ -66,9 +63,8 @@ public abstract class Benchmark implements Callable<Integer> {
         require(rounds > 0 && seconds > 0, "--rounds and --seconds must be at least 1");
         require(warmUp >= 0, "--warm-up must be at least 0");
         Results results = new Results();
-        int jdk = Runtime.version().feature();
-        Path file = root.resolve(publish ? "bench/results" : "bench/target/results")
-                .resolve(spec.name() + (jdk == USUAL_JDK ? "" : "-jdk" + jdk) + ".tsv");
+        Path file =
+                root.resolve(publish ? "bench/results" : "bench/target/results").resolve(spec.name() + ".tsv");
         for (String workload : works) {
             // Each workload has new servers, so that the disk holds the messages of only one.
             try (Closer opened = Closer.create()) {
