@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +41,26 @@ final class StoreRig {
 
     /** Copies a directory, which gives the state that a process killed now would leave. */
     static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
+        Files.copy(from, to);
+        try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
+                Path target = to.resolve(file.getFileName());
+                if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+                    copy(file, target);
+                } else {
+                    copyFile(file, target);
+                }
+            }
+        }
+    }
+
+    /** A running store may rename a temporary file meanwhile. */
+    private static void copyFile(Path from, Path to) throws IOException {
+        try {
+            Files.copy(from, to);
+        } catch (NoSuchFileException renamed) {
+            if (!from.toString().endsWith(".tmp")) {
+                throw renamed;
             }
         }
     }

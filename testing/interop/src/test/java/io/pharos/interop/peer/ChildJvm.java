@@ -161,7 +161,7 @@ public final class ChildJvm implements AutoCloseable {
         String usage = run(jcmd, pid, "GC.heap_info");
         long used = 0;
         for (String line : usage.lines().toList()) {
-            if (line.contains("def new generation") || line.contains("tenured generation")) {
+            if (line.startsWith("DefNew") || line.startsWith("Tenured")) {
                 String text = line.substring(line.indexOf("used ") + 5);
                 used += Long.parseLong(text.substring(0, text.indexOf('K'))) * 1024;
             }
