@@ -357,8 +357,8 @@ public final class Catalog {
         });
         // The hash code of a record differs between JDKs, and equal states must have equal bytes.
         List<Map.Entry<QueueKey, Extent>> sorted = queues.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(
-                        Comparator.comparing(QueueKey::topic).thenComparingInt(QueueKey::queueId)))
+                .sorted(Map.Entry.<QueueKey, Extent>comparingByValue(Comparator.comparingLong(Extent::since))
+                        .thenComparing(queue -> queue.getKey().toString()))
                 .toList();
         Wire.writeList(sorted, out, (queue, to) -> {
             PackIndex.writeQueue(queue.getKey(), to);
