@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
+import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
@@ -155,6 +156,12 @@ final class Installation implements AutoCloseable {
             case "@start" -> {
                 launch(words.get(1));
                 awaitBrokers();
+                // A new broker refuses the super user until it has that user's latest change.
+                BrokerClient started = client(words.get(1));
+                await(step.line()).atMost(TIMEOUT).ignoreExceptions().until(() -> {
+                    ClusterCatalog.sync(started);
+                    return !started.topics().isEmpty();
+                });
             }
             default -> throw new IllegalArgumentException("unknown step: " + step.line());
         }
