@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <em>streak</em> is the time between two responses that show a running endpoint. A message that was unavailable in an
  * earlier streak, and is so again, is a <em>suspect</em>: the endpoint has served others in between. Only a suspect's failure
- * counts, and only while no other message has failed in the current streak.
+ * counts, and only while no other message has failed in the current streak. The delivery of a message that was unavailable
+ * shows that the endpoint refuses good messages too, as under load, and so clears all suspects.
  *
  * <p>While the endpoint is down, one request at a time probes it. A probe prefers a message that has not failed in this streak,
  * because the earlier ones may be the cause.
@@ -95,7 +96,9 @@ final class CircuitBreaker {
             probe = null;
         }
         if (outcome.kind() == Outcome.Kind.DELIVERED || outcome.kind() == Outcome.Kind.REJECTED) {
-            histories.remove(id);
+            if (histories.remove(id) != null && outcome.kind() == Outcome.Kind.DELIVERED) {
+                histories.clear();
+            }
             // A server that shuts down still finishes the requests that it has accepted.
             if (streak.failures == 0 || startNanos - streak.firstFailureNanos > 0) {
                 streak = new Streak();

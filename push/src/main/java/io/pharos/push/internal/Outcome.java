@@ -18,14 +18,17 @@ record Outcome(Kind kind, String cause, @Nullable Duration retryAfter) {
         DELIVERED,
         /** Any other status that shows a running endpoint. */
         REJECTED,
-        /** 429, 502, 503, 504, or no response. The endpoint may be down, or fail only for this message. */
+        /** 429, which is about the rate of requests, and never about the message. */
+        THROTTLED,
+        /** 502, 503, 504, or no response. The endpoint may be down, or fail only for this message. */
         UNAVAILABLE,
         /** No connection, so the message is not the cause. */
         UNREACHABLE;
 
         static Kind ofStatus(int status) {
             return switch (status) {
-                case 429, 502, 503, 504 -> UNAVAILABLE;
+                case 429 -> THROTTLED;
+                case 502, 503, 504 -> UNAVAILABLE;
                 default -> status / 100 == 2 ? DELIVERED : REJECTED;
             };
         }

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.testkit.ManualClock;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CircuitBreakerTest {
     private static final Outcome OK = Outcome.DELIVERED;
@@ -54,6 +58,30 @@ class CircuitBreakerTest {
         assertThat(pauses).containsExactly(0L, 0L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 15_000L, 15_000L, 15_000L);
         send("m0", OK);
         assertThat(breaker.isDown()).isFalse();
+    }
+
+    /** A message that was refused returns after a second, and before any new one. */
+    @ParameterizedTest
+    @ValueSource(ints = {429, 503})
+    void rateLimitUsesNoAttempts(int status) {
+        record Waiting(String id, long dueMillis) {}
+        Outcome refusal = new Outcome(Outcome.Kind.ofStatus(status), "HTTP " + status, null);
+        Deque<Waiting> refused = new ArrayDeque<>();
+        long nextAcceptedMillis = 0;
+        int next = 0;
+        while (next < 300 || !refused.isEmpty()) {
+            boolean isRepeat = !refused.isEmpty() && (next == 300 || refused.peek().dueMillis <= clock.wallMillis());
+            String id = isRepeat ? refused.remove().id : "m" + next++;
+            boolean isAccepted = clock.wallMillis() >= nextAcceptedMillis;
+
+            assertThat(send(id, isAccepted ? OK : refusal)).as(id).isFalse();
+
+            if (isAccepted) {
+                nextAcceptedMillis = clock.wallMillis() + 200;
+            } else {
+                refused.add(new Waiting(id, clock.wallMillis() + CircuitBreaker.REDELIVERY_DELAY.toMillis()));
+            }
+        }
     }
 
     @Test
@@ -132,7 +160,7 @@ class CircuitBreakerTest {
 
     @Test
     void retryAfterPausesTheTargetEvenIfAnOpenRequestSucceeds() {
-        send("a", new Outcome(Outcome.Kind.UNAVAILABLE, "HTTP 429", Duration.ofMinutes(2)));
+        send("a", new Outcome(Outcome.Kind.THROTTLED, "HTTP 429", Duration.ofMinutes(2)));
         breaker.record("b", OK, clock.monotonicNanos() + 1);
 
         assertThat(pauseMillis()).isEqualTo(120_000);

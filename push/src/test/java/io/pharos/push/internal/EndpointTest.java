@@ -101,7 +101,7 @@ class EndpointTest {
         "400,REJECTED",
         "401,REJECTED",
         "500,REJECTED",
-        "429,UNAVAILABLE",
+        "429,THROTTLED",
         "502,UNAVAILABLE",
         "503,UNAVAILABLE",
         "504,UNAVAILABLE"
