@@ -286,6 +286,9 @@ class UsersTest {
         rig.group.setClockAhead(Duration.ofHours(2));
         assertThat(List.of(codeWith("app", "app-secret"), codeWith("app", "next")))
                 .containsExactly(16, 0);
+
+        rig.ok(broker, ROOT, rotation);
+        assertThat(codeWith("app", "app-secret")).as("after a late repeat").isEqualTo(16);
     }
 
     @Test

@@ -97,6 +97,8 @@ record UserPlanner(Duration overlap, @Nullable String caller) {
             steps.put(
                     "new secret, the previous one ends in " + Times.format(overlap.toSeconds()),
                     new RotateSecret(name, secret, overlap.toMillis()));
+        } else if (secret != null && overlap.isZero() && existing.previousSecretUntil() != 0) {
+            steps.put("the previous secret ends now", new RotateSecret(name, secret, 0));
         }
         List<Change> changes = new ArrayList<>();
         steps.forEach((detail, request) -> changes.add(new Change(

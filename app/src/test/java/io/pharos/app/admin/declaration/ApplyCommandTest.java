@@ -274,6 +274,10 @@ class ApplyCommandTest {
                 .contains("~ user shop on broker-a: new secret, the previous one ends in 24h")
                 .contains("~ quota of user shop on broker-a: bytesIn 10485760 -> none");
         assertThat(apply(0, changed, "")).isEqualTo("No changes.\n");
+
+        assertThat(apply(0, changed, " --overlap 0s"))
+                .contains("~ user shop on broker-a: the previous secret ends now");
+        assertThat(apply(0, changed, " --overlap 0s")).isEqualTo("No changes.\n");
     }
 
     @Test

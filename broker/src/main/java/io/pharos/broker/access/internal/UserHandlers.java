@@ -137,9 +137,9 @@ final class UserHandlers {
     private Reply rotate(RotateSecret request, Exchange exchange) {
         changes.update("user secret rotated", request.user(), exchange, user -> {
             String current = reveal(user);
-            // A repeated request must not drop the secret that clients still use.
+            // A repeated request must neither drop the secret that clients still use, nor revive one that has ended.
             StoredSecret previous = request.secret().equals(current)
-                    ? user.previous()
+                    ? clock.wallMillis() < user.previousUntil() ? user.previous() : null
                     : current == null ? null : seal(user.name(), current);
             return user.withSecrets(
                     seal(user.name(), request.secret()),

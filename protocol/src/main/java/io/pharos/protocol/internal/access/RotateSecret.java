@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * ROTATE_SECRET (31102): sets a user's secret, which is the body. Repeating it only sets the end of the overlap again.
+ * ROTATE_SECRET (31102): sets a user's secret, which is the body. Repeating it only sets the end of an overlap that still lasts.
  *
  * <p>Responses: 0; 16 for an unknown user.
  *
