@@ -43,7 +43,10 @@ final class FragmentRouteEncoder implements RouteEncoder {
 
     @Override
     public byte[] encode(TopicRoute route, boolean strict) {
-        if (!route.filterServers().isEmpty() || route.orderTopicConf() != null || route.mappings() != null) {
+        if (!route.filterServers().isEmpty()
+                || route.orderTopicConf() != null
+                || route.mappings() != null
+                || !route.closedBrokers().isEmpty()) {
             return encodeWhole(route, strict);
         }
         byte[][] brokerParts = new byte[route.brokers().size()][];

@@ -158,6 +158,25 @@ class NamedTimersTest {
         assertThat(cluster.fails("timer cancel " + TOPIC + " order-2")).contains("b failed", "run the command again");
     }
 
+    /** As during {@code pharos restart}. */
+    @Test
+    void fencedGroupThatIsDownFailsCancellationsUntilItIsRemoved() {
+        setAll();
+        cluster.ok("fence set b --yes");
+        cluster.stopBroker("b");
+
+        try (PharosClient later = PharosClient.connect(cluster.addresses())) {
+            Producer other = later.producer().start();
+            assertThatThrownBy(() -> other.cancelTimer(TOPIC, "order-1"))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("pharos broker remove b");
+
+            cluster.ok("broker remove b --yes");
+            await().ignoreExceptionsInstanceOf(UnavailableException.class)
+                    .until(() -> !other.cancelTimer(TOPIC, "order-1"));
+        }
+    }
+
     @Test
     void commandsSetListAndCancel() {
         String first = cluster.ok("produce deadlines first --delay 30m --timer-name order-42")

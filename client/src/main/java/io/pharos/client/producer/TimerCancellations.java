@@ -55,7 +55,8 @@ record TimerCancellations(ClientContext context, Masters masters, Rpc rpc) {
                     : refusal;
         }
         return new UnavailableException(
-                "the timer may still be pending on broker [" + group + "]; cancel it again: "
+                "the timer may still be pending on broker [" + group + "]; cancel it again once that runs, or"
+                        + " after 'pharos broker remove " + group + "': "
                         + (cause == null ? "no response" : cause.getMessage()),
                 cause);
     }

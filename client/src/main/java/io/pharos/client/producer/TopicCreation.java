@@ -69,6 +69,7 @@ final class TopicCreation {
                         route.filterServers(),
                         route.orderTopicConf(),
                         route.mappings(),
-                        route.reservedQueues()));
+                        route.reservedQueues(),
+                        route.closedBrokers()));
     }
 }

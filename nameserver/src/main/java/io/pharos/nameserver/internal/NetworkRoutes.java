@@ -32,7 +32,8 @@ public record NetworkRoutes(RouteSource source, AddressAliases aliases) implemen
                 route.filterServers(),
                 route.orderTopicConf(),
                 route.mappings(),
-                route.reservedQueues());
+                route.reservedQueues(),
+                route.closedBrokers());
         return Reply.ok(
                 reply.ext(),
                 RouteCodec.encode(translated, query.strict() ? JsonDialect.STANDARD : JsonDialect.UNQUOTED_KEYS));

@@ -8,6 +8,7 @@ import io.pharos.protocol.route.TopicRoute;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides the {@linkplain TopicRoute#reservedQueues reserved queues} of routes, and remembers the topics of the roster's absent
  * groups for that. It does nothing until it has a roster. The route writer changes it; any thread may call {@link #of},
- * {@link #find}, {@link #isOnAbsentGroup} and {@link #all}.
+ * {@link #closedAmong}, {@link #find}, {@link #isOnAbsentGroup} and {@link #all}.
  */
 final class QueueReservations {
     /** The limit of the topics of all absent groups together. Each group counts as at least {@link #MIN_WEIGHT}. */
@@ -97,6 +98,22 @@ final class QueueReservations {
             }
         }
         return reserved;
+    }
+
+    /** The absent members that reserve no queue of a topic, because they are fenced or were read-only. */
+    Set<String> closedAmong(Map<String, Integer> reserved, Topic topic) {
+        if (!reserved.containsValue(0)) {
+            return Set.of();
+        }
+        Set<String> closed = new HashSet<>();
+        absences.forEach((name, absence) -> {
+            if (reserved.getOrDefault(name, 1) == 0
+                    && !absence.isReleased
+                    && absence.queues.containsKey(topic.name())) {
+                closed.add(name);
+            }
+        });
+        return closed;
     }
 
     /** Null unless the group is an absent member whose topics are known. */

@@ -91,7 +91,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
     }
 
     /** Builds the route for the response. See {@link RouteQuery#followsSlots}. */
-    TopicRoute route(Map<String, Integer> reservedQueues, boolean followsSlots) {
+    TopicRoute route(QueueReservations reservations, boolean followsSlots) {
         QueueOrder order = topic.order();
         Map<String, Integer> offered = order == null || followsSlots ? null : order.offeredIn(this);
         List<BrokerData> brokers = new ArrayList<>(parts.size());
@@ -111,7 +111,9 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
             }
         }
         String listed = order == null || offered == null ? orderConf() : order.narrowedTextFor(this);
-        return new TopicRoute(brokers, queues, filters, listed, mappings(), reservedQueues);
+        Map<String, Integer> reserved = reservations.of(this);
+        return new TopicRoute(
+                brokers, queues, filters, listed, mappings(), reserved, reservations.closedAmong(reserved, topic));
     }
 
     /** The {@code orderTopicConf} of the response; null for none. */

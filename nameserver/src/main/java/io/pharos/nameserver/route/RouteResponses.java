@@ -111,8 +111,7 @@ final class RouteResponses {
                 return unchanged(ext);
             }
             RouteDecision decision = RouteDecision.of(topic, query.zone());
-            byte[] body =
-                    encoder.encode(decision.route(reservations.of(decision), query.followsSlots()), query.strict());
+            byte[] body = encoder.encode(decision.route(reservations, query.followsSlots()), query.strict());
             known = new CachedResponse(topic, revision, Reply.ok(ext, body), body.length);
             cache.offer(key, known);
         }

@@ -105,14 +105,14 @@ class QueueReservationsTest {
     void readOnlyOrFencedGroupGetsNoKeysByStopping() {
         server.register(B, with(whole(B, 2, "orders"), topic("other", 4, 4)), 2);
         server.close(2);
-        assertThat(server.route("other")).isEqualTo(A + " reserved {b=0}");
+        assertThat(server.route("other")).isEqualTo(A + " reserved {b=0} closed [b]");
         assertThat(server.route("orders")).isEqualTo(A + " reserved {b=4}");
         Set<Fences.Name> b = Set.of(new Fences.Name("c1", "b"));
 
         for (Fences fences :
                 List.of(new Fences(b, Map.of()), new Fences(Set.of(), Map.of("orders", new TopicFence(false, b))))) {
             get(server.routes.fence(fences));
-            assertThat(server.route("orders")).isEqualTo(A + " reserved {b=0}");
+            assertThat(server.route("orders")).isEqualTo(A + " reserved {b=0} closed [b]");
             get(server.routes.fence(Fences.NONE));
             assertThat(server.route("orders")).isEqualTo(A + " reserved {b=4}");
         }

@@ -236,6 +236,9 @@ final class RoutesFixture implements RouteEffects {
         if (!route.reservedQueues().isEmpty()) {
             text.append(" reserved ").append(new TreeMap<>(route.reservedQueues()));
         }
+        if (!route.closedBrokers().isEmpty()) {
+            text.append(" closed ").append(route.closedBrokers());
+        }
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 }

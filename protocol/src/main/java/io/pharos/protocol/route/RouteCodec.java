@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The body of a route response (105) and of REGISTER_TOPIC_IN_NAMESRV (217), in either dialect. */
@@ -38,7 +40,8 @@ public final class RouteCodec {
                 members.filterServers,
                 members.orderTopicConf,
                 members.mappings,
-                members.reserved);
+                members.reserved,
+                members.closed);
     }
 
     private static void write(JsonGenerator json, TopicRoute route, JsonDialect dialect) throws IOException {
@@ -48,6 +51,13 @@ public final class RouteCodec {
             BrokerDataCodec.write(json, broker, dialect);
         }
         json.writeEndArray();
+        if (!route.closedBrokers().isEmpty()) {
+            json.writeArrayFieldStart("closedBrokers");
+            for (String broker : new TreeSet<>(route.closedBrokers())) {
+                json.writeString(broker);
+            }
+            json.writeEndArray();
+        }
         json.writeObjectFieldStart("filterServerTable");
         for (Map.Entry<String, List<String>> filter : new TreeMap<>(route.filterServers()).entrySet()) {
             json.writeArrayFieldStart(filter.getKey());
@@ -113,6 +123,7 @@ public final class RouteCodec {
         private final List<QueueData> queues = new ArrayList<>();
         private final Map<String, List<String>> filterServers = new TreeMap<>();
         private final Map<String, Integer> reserved = new TreeMap<>();
+        private final Set<String> closed = new TreeSet<>();
         private @Nullable String orderTopicConf;
         private @Nullable Map<String, QueueMapping> mappings;
 
@@ -128,6 +139,7 @@ public final class RouteCodec {
                     });
                 case "reservedQueues" ->
                     Json.object(WHAT, json, (broker, value) -> reserved.put(broker, Json.integer(WHAT, value)));
+                case "closedBrokers" -> Json.list(WHAT, json, value -> closed.add(String.valueOf(Json.text(value))));
                 case "orderTopicConf" -> orderTopicConf = Json.text(json);
                 case "topicQueueMappingByBroker" -> mappings = mappings(json);
                 default -> json.skipChildren();

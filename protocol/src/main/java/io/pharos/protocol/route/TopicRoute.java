@@ -2,6 +2,7 @@ package io.pharos.protocol.route;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param mappings broker name to static mapping; null when the topic is not static
  * @param reservedQueues an extension: by broker name, the number of queues that keep their ordering keys although the group is
  *     absent, unresponsive or without a master; 0 if such a group has given up its keys
+ * @param closedBrokers an extension: the absent groups that have no keys, but still belong to the cluster and have the topic's messages
  */
 public record TopicRoute(
         List<BrokerData> brokers,
@@ -21,13 +23,26 @@ public record TopicRoute(
         Map<String, List<String>> filterServers,
         @Nullable String orderTopicConf,
         @Nullable Map<String, QueueMapping> mappings,
-        Map<String, Integer> reservedQueues) {
+        Map<String, Integer> reservedQueues,
+        Set<String> closedBrokers) {
     public TopicRoute {
         brokers = List.copyOf(brokers);
         queues = List.copyOf(queues);
         filterServers = Map.copyOf(filterServers);
         mappings = mappings == null ? null : Map.copyOf(mappings);
         reservedQueues = Map.copyOf(reservedQueues);
+        closedBrokers = Set.copyOf(closedBrokers);
+    }
+
+    /** A route without closed groups. */
+    public TopicRoute(
+            List<BrokerData> brokers,
+            List<QueueData> queues,
+            Map<String, List<String>> filterServers,
+            @Nullable String orderTopicConf,
+            @Nullable Map<String, QueueMapping> mappings,
+            Map<String, Integer> reservedQueues) {
+        this(brokers, queues, filterServers, orderTopicConf, mappings, reservedQueues, Set.of());
     }
 
     /** A route without reserved queues. */

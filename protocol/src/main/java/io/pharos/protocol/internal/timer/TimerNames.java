@@ -64,7 +64,7 @@ public final class TimerNames {
 
     /** The broker groups that may have timers of a topic, including those that are down. */
     public static SortedSet<String> groupsOf(TopicRoute route) {
-        SortedSet<String> groups = new TreeSet<>();
+        SortedSet<String> groups = new TreeSet<>(route.closedBrokers());
         route.brokers().forEach(broker -> groups.add(broker.brokerName()));
         route.reservedQueues().forEach((group, queues) -> {
             if (queues > 0) {
