@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,7 @@ final class SimulatorChecks {
                 "a power failure can lose each unflushed page", simulated(DiskChecks::powerFailure),
                 "the system writes old pages back", simulated(DiskChecks::writeBack),
                 "a disk fills to the last byte, and returns errors", simulated(DiskChecks::fullAndFailing),
-                "the seed decides the order of threads", SimulatorChecks::seeds));
+                "the seed decides the order of threads, and random numbers", SimulatorChecks::seeds));
     }
 
     private static Check simulated(Check check) {
@@ -192,6 +193,17 @@ final class SimulatorChecks {
 
     private static void seeds() {
         assertThat(orderOfThreads(1)).isEqualTo(orderOfThreads(1)).isNotEqualTo(orderOfThreads(2));
+
+        Callable<Long> draw = () -> Library.DRAWN_AT_LOAD ^ Library.SHARED.nextLong();
+        assertThat(Simulator.get().run(1, draw))
+                .as("a static generator, in the run that loads it and in a later one")
+                .isEqualTo(Simulator.get().run(1, draw))
+                .isNotEqualTo(Simulator.get().run(2, draw));
+    }
+
+    private static final class Library {
+        static final Random SHARED = new Random();
+        static final long DRAWN_AT_LOAD = SHARED.nextLong();
     }
 
     private static List<Integer> orderOfThreads(long seed) {

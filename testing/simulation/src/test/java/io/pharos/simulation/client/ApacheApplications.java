@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.client.producer.TransactionChecker.Outcome;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.simulation.cluster.ApacheInstances;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
@@ -11,7 +12,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.UUID;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.ClientConfig;
@@ -172,8 +172,7 @@ final class ApacheApplications {
     private static void configure(Client client, ClientConfig config) {
         config.setNamesrvAddr(client.site.cluster.namesrvAddr());
         config.setClientIP(client.site.applications.address().getHostAddress());
-        // Clients with one instance name share their threads and connections in a JVM.
-        config.setInstanceName(client.name + "-" + UUID.randomUUID() + "-" + System.nanoTime());
+        ApacheInstances.nameAnew(config, client.name);
     }
 
     private static AclClientRPCHook signature() {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.UUID;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.common.TopicConfig;
@@ -33,7 +32,7 @@ final class MqAdmin {
     int run() {
         admin.setNamesrvAddr(site.cluster.namesrvAddr());
         admin.setClientIP(site.operator.address().getHostAddress());
-        admin.setInstanceName("mqadmin-" + UUID.randomUUID() + "-" + System.nanoTime());
+        ApacheInstances.nameAnew(admin, "mqadmin");
         try {
             admin.start();
             execute();

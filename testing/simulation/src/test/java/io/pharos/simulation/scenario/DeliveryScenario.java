@@ -10,6 +10,7 @@ final class DeliveryScenario {
             List.of("plain", "popping", "keys", "fifo", "http", "orderly", "apache-plain", "apache-orderly");
 
     private final Script script;
+    private final Crashes crashes;
     private final boolean hasSlowDisks;
     private final List<String> consumers = new ArrayList<>();
 
@@ -18,6 +19,7 @@ final class DeliveryScenario {
 
     DeliveryScenario(Script script) {
         this.script = script;
+        crashes = new Crashes(script);
         hasSlowDisks = script.chance(50);
     }
 
@@ -26,7 +28,7 @@ final class DeliveryScenario {
         clients();
         for (int episodes = script.between(2, 4); episodes > 0; episodes--) {
             if (script.chance(40)) {
-                faultsInQuickSuccession();
+                crashes.inQuickSuccession();
             } else {
                 episode();
             }
@@ -43,19 +45,7 @@ final class DeliveryScenario {
         }
         script.nameServers = script.chance(script.elected.isEmpty() ? 20 : 60) ? 3 : 1;
         script.add("nameservers %d", script.nameServers);
-        for (String group : script.groups) {
-            // A slave stops following a master that has lost the end of its log.
-            if (script.chance(50) || (options.equals("sync") && script.slaved.contains(group))) {
-                script.add("set %s flushDiskType=SYNC_FLUSH", group);
-            }
-            if (hasSlowDisks) {
-                script.add("disk %s %d", group, script.between(20, 150));
-            }
-            // With several segments, a full disk would delete unread messages.
-            script.add(
-                    "set %s cleanFileForciblyEnable=false mappedFileSizeCommitLog=%d",
-                    group, script.oneOf(List.of(1 << 16, 1 << 20)));
-        }
+        script.groups.forEach(group -> crashes.prepareStore(group, options.equals("sync"), hasSlowDisks));
     }
 
     private void clients() {
@@ -94,7 +84,7 @@ final class DeliveryScenario {
         String group = script.chance(70) ? "a" : script.oneOf(script.groups);
         int kind = script.between(0, 99);
         if (kind < 20 && (script.elected.contains(group) || script.slaved.contains(group))) {
-            overlappingOutages(group);
+            crashes.ofAllReplicas(group);
         } else if (kind < 55) {
             if (script.chance(30)) {
                 applicationFails();
@@ -115,42 +105,6 @@ final class DeliveryScenario {
             script.pause(20, 90);
         } else {
             plannedChange(group);
-        }
-    }
-
-    /** The rules for losses and repeats need no calm, so many short faults find more for the same time. */
-    private void faultsInQuickSuccession() {
-        for (int faults = script.between(5, 10); faults > 0; faults--) {
-            String group = script.oneOf(script.groups);
-            if (script.chance(12)) {
-                script.add("powercut 0");
-            } else if (script.elected.contains(group)) {
-                String verb = script.oneOf(List.of("kill", "kill", "unplug", "freeze", "isolate", "cut", "break"));
-                String role = script.chance(60) ? "master" : "slave";
-                script.add("%s %s-%s %d %s", verb, group, role, script.between(2, 15), verb.equals("cut") ? group : "");
-            } else {
-                String verb = script.oneOf(List.of("kill", "kill", "unplug", "unplug", "break", "reset"));
-                script.add("%s %s %d", verb, script.serversOf(group), script.between(1, 5));
-            }
-            script.pause(1, 15);
-        }
-        script.pause(15, 30);
-    }
-
-    /** Several replicas of a group fail at about one time, and return in any order. */
-    private void overlappingOutages(String group) {
-        int replicas = script.elected.contains(group) ? 3 : 2;
-        for (int rounds = script.between(1, 3); rounds > 0; rounds--) {
-            int first = script.between(1, replicas);
-            int failing = script.between(2, replicas);
-            int maxGap = script.oneOf(List.of(0, 2, 8));
-            for (int i = 0; i < failing; i++) {
-                String verb = script.oneOf(List.of("kill", "kill", "unplug", "unplug", "isolate"));
-                int seconds = script.chance(40) ? script.between(1, 5) : script.between(15, 35);
-                script.add("%s %s-%d %d", verb, group, 1 + (first + i) % replicas, seconds);
-                script.pause(0, maxGap);
-            }
-            script.pause(35, 50);
         }
     }
 

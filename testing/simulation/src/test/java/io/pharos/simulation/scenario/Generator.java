@@ -8,6 +8,10 @@ import java.util.List;
  * combinations likelier. Its episodes put a failure after a change, inside one, or around several.
  */
 public final class Generator {
+    /** Consecutive seeds take these in turn, so that a short search has each subject too. */
+    private static final List<String> SUBJECTS = List.of(
+            "crashes", "order", "delivery", "catalog", "crashes", "lifetime", "delivery", "order", "crashes", "timers");
+
     private static final List<String> ORDERED_CONSUMERS = List.of("keys", "orderly", "polling", "apache-orderly");
     private static final String RESTART = "restart --wait 3m";
 
@@ -37,22 +41,16 @@ public final class Generator {
 
     public static Scenario generate(long seed) {
         Script script = new Script(seed);
-        String drawn = script.oneOf(List.of("order", "catalog", "delivery", "delivery"));
-        String subject = System.getProperty(
-                "subject",
-                switch (Math.floorMod(seed, 8)) {
-                    case 6 -> "lifetime";
-                    case 7 -> "timers";
-                    default -> drawn;
-                });
+        String subject = System.getProperty("subject", SUBJECTS.get(Math.floorMod(seed, SUBJECTS.size())));
         switch (subject) {
             case "order", "catalog" -> new Generator(script, subject.equals("order")).write();
             case "delivery" -> new DeliveryScenario(script).write();
+            case "crashes" -> new CrashScenario(script).write();
             case "lifetime" -> new LifetimeScenario(script).write();
             case "timers" -> new TimerScenario(script).write();
             default ->
                 throw new IllegalArgumentException(
-                        "the subject must be order, catalog, delivery, lifetime or timers: " + subject);
+                        "the subject must be order, catalog, delivery, crashes, lifetime or timers: " + subject);
         }
         return script.scenario();
     }
@@ -163,10 +161,16 @@ public final class Generator {
     /** Apache RocketMQ's runbook: stop the writes of a group, wait for the producers' routes, and stop its brokers. */
     private void maintenance() {
         String group = script.oneOf(script.groups);
-        int seconds = script.between(70, 130);
+        String newcomer = script.oneOf(ORDERED_CONSUMERS);
+        boolean startsNewcomer = !consumers.contains(newcomer) && script.chance(50);
+        int seconds = startsNewcomer ? 220 : script.between(70, 130);
         script.run(stopWritesByMqAdmin(group));
         script.pause(31, 60);
         script.add("kill %s %d", group, seconds);
+        if (startsNewcomer) {
+            consumers.add(newcomer);
+            script.add("start %s", newcomer);
+        }
         script.pause(seconds + 15, seconds + 45);
         script.run(reversals.remove(0));
         script.pause(10, 60);

@@ -1,6 +1,7 @@
 package io.pharos.simulation.scenario;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -75,6 +76,12 @@ final class Script {
 
     boolean chance(int percent) {
         return between(0, 99) < percent;
+    }
+
+    <T> List<T> shuffled(List<T> items) {
+        List<T> copy = new ArrayList<>(items);
+        Collections.shuffle(copy, random);
+        return copy;
     }
 
     <T> T oneOf(List<T> choices) {

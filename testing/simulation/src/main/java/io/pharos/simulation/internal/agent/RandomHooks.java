@@ -10,12 +10,29 @@ import java.util.UUID;
 /** What rewritten code calls for random numbers, so that a seed leads to nearly the same run each time. */
 public final class RandomHooks {
     private static final Simulator SIMULATOR = Simulator.get();
-    private static final Random OUTSIDE = new Random();
+    private static final Random OUTSIDE = new Random(0);
 
     private RandomHooks() {}
 
     static long nextLong() {
-        return SIMULATOR.isSimulated() ? SIMULATOR.currentProcess().random().nextLong() : OUTSIDE.nextLong();
+        return SIMULATOR.isSimulated() && !SIMULATOR.isInitializing()
+                ? SIMULATOR.currentProcess().random().nextLong()
+                : OUTSIDE.nextLong();
+    }
+
+    /** Precedes a class initializer. */
+    public static void enterInitializer() {
+        SIMULATOR.countInitializers(1);
+    }
+
+    /** Follows a class initializer. */
+    public static void leaveInitializer() {
+        SIMULATOR.countInitializers(-1);
+    }
+
+    /** Replaces {@link ProcessHandle#pid}, which is a part of client ids and message ids. */
+    public static long pid(ProcessHandle process) {
+        return SIMULATOR.isSimulated() ? 1 : process.pid();
     }
 
     /** Replaces {@link UUID#randomUUID}. */
@@ -37,14 +54,23 @@ public final class RandomHooks {
     public static final class SeededRandom extends Random {
         private static final long serialVersionUID = 1;
 
-        /** Takes its seed from the run. */
+        private final boolean followsRun;
+
+        /** Draws each number from the run, because a static generator outlives that. */
         public SeededRandom() {
-            super(RandomHooks.nextLong());
+            super(0);
+            followsRun = true;
         }
 
         /** Keeps the program's seed. */
         public SeededRandom(long seed) {
             super(seed);
+            followsRun = false;
+        }
+
+        @Override
+        protected int next(int bits) {
+            return followsRun ? (int) (RandomHooks.nextLong() >>> (Long.SIZE - bits)) : super.next(bits);
         }
     }
 

@@ -42,6 +42,7 @@ final class Redirects {
                 .add(CompletableFuture.class, TimeHooks.class, "orTimeout", "completeOnTimeout", "delayedExecutor")
                 .add(UUID.class, RandomHooks.class, "randomUUID")
                 .add(Collections.class, RandomHooks.class, "shuffle")
+                .add(ProcessHandle.class, RandomHooks.class, "pid")
                 .add(Math.class, RandomHooks.class, "random")
                 .add(Thread.class, ThreadHooks.class, "currentThread")
                 .add(LockSupport.class, ThreadHooks.class, "unpark")

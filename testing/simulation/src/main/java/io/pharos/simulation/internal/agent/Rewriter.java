@@ -17,6 +17,7 @@ import org.objectweb.asm.Type;
 final class Rewriter extends ClassVisitor {
     private static final String THREAD = "java/lang/Thread";
     private static final String THREAD_HOOKS = Type.getInternalName(ThreadHooks.class);
+    private static final String RANDOM_HOOKS = Type.getInternalName(RandomHooks.class);
     private static final Map<String, String> SUBSTITUTES = Map.of(
             "java/net/ServerSocket", Type.getInternalName(IdleServerSocket.class),
             "java/util/Random", Type.getInternalName(RandomHooks.SeededRandom.class),
@@ -87,7 +88,21 @@ final class Rewriter extends ClassVisitor {
                 changed = true;
                 super.visitInsn(Opcodes.ICONST_1);
                 returnIfTrue();
+            } else if (isInitializerOfProgram()) {
+                call(RANDOM_HOOKS, "enterInitializer", "()V");
             }
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            if (opcode == Opcodes.RETURN && isInitializerOfProgram()) {
+                call(RANDOM_HOOKS, "leaveInitializer", "()V");
+            }
+            super.visitInsn(opcode);
+        }
+
+        private boolean isInitializerOfProgram() {
+            return method.equals("<clinit>") && !className.startsWith("java/");
         }
 
         private void returnIfHookHandles(int variable, String descriptor) {

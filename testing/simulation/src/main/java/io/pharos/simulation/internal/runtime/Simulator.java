@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class Simulator {
     private static final Simulator INSTANCE = new Simulator();
 
     private static final long NANOS_PER_STEP = 2_000;
+    private static final long SERVICE_POLL_NANOS = 100_000;
 
     /** A thread that reads the clock so often without blocking is busy. It may be spinning until a deadline. */
     private static final int BUSY_CLOCK_READS = 500;
@@ -53,9 +55,14 @@ public final class Simulator {
     private final AtomicLong steps = new AtomicLong();
     private SplittableRandom random = new SplittableRandom(0);
     private @Nullable Thread carrier;
+
+    /** The real threads that wake now and then, such as the JDK's cleaner. */
+    private Thread[] serviceThreads = {};
+
     private @Nullable SimulatedThread running;
     private long nanos;
     private int clockReads;
+    private int openInitializers;
     private long wallOffsetMillis;
     private long lastRealMillis;
 
@@ -72,6 +79,9 @@ public final class Simulator {
      */
     public <T> T run(long seed, Callable<T> task) {
         carrier = Thread.currentThread();
+        serviceThreads = Thread.getAllStackTraces().keySet().stream()
+                .filter(Simulator::isWaiting)
+                .toArray(Thread[]::new);
         random = new SplittableRandom(seed);
         nanos += RUN_ALIGNMENT_NANOS - nanos % RUN_ALIGNMENT_NANOS;
         wallOffsetMillis = START_MILLIS - nanos / 1_000_000;
@@ -96,6 +106,9 @@ public final class Simulator {
 
     private void step() {
         steps.lazySet(steps.get() + 1);
+        if (ready.isEmpty()) {
+            awaitServiceThreads();
+        }
         collectWoken();
         for (Timers.Timer due; (due = timers.poll(nanos)) != null; ) {
             due.fire();
@@ -111,6 +124,20 @@ public final class Simulator {
         }
     }
 
+    /** One that runs may hold a lock for which a simulated thread waits. That wait must take no virtual time. */
+    private void awaitServiceThreads() {
+        for (Thread thread : serviceThreads) {
+            while (!isWaiting(thread) && thread.isAlive()) {
+                LockSupport.parkNanos(SERVICE_POLL_NANOS);
+            }
+        }
+    }
+
+    private static boolean isWaiting(Thread thread) {
+        Thread.State state = thread.getState();
+        return state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+    }
+
     private void resume(SimulatedThread thread) {
         if (thread.process.isKilled()) {
             return;
@@ -121,6 +148,8 @@ public final class Simulator {
         }
         nanos += NANOS_PER_STEP;
         clockReads = 0;
+        // An initializer that has thrown is still counted.
+        openInitializers = 0;
         running = thread;
         thread.resume();
         running = null;
@@ -189,6 +218,18 @@ public final class Simulator {
         return current != null && current.virtual == Thread.currentThread();
     }
 
+    /** Counts the class initializers that a simulated thread enters and leaves. Any thread may call this. */
+    public void countInitializers(int change) {
+        if (isSimulated()) {
+            openInitializers += change;
+        }
+    }
+
+    /** Whether the running thread initializes a class. Only a JVM's first run does that, so it must leave no trace there. */
+    public boolean isInitializing() {
+        return openInitializers > 0;
+    }
+
     /** The process of the calling thread, which must be a simulated one. */
     public SimulatedProcess currentProcess() {
         if (!isSimulated()) {
@@ -222,7 +263,7 @@ public final class Simulator {
 
     /** The virtual time for a program that reads its clock. */
     public long readClock() {
-        if (++clockReads > BUSY_CLOCK_READS) {
+        if (!isInitializing() && ++clockReads > BUSY_CLOCK_READS) {
             nanos += NANOS_PER_BUSY_READ;
         }
         return nanos;
