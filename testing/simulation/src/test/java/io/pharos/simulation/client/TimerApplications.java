@@ -38,6 +38,7 @@ final class TimerApplications {
         for (int left = number % 4 < 2 ? CANCEL_ATTEMPTS : 0; left > 0 && deadline.cancelled == null; left--) {
             try {
                 deadline.cancelled = producer.cancelTimer(Names.DEADLINES, deadline.name);
+                deadline.cancelledAt = history.now();
             } catch (PharosException failure) {
                 deadline.hasFailedCancellation = true;
                 Time.sleep(2);

@@ -18,6 +18,9 @@ public final class Deadline {
     /** The result of the cancellation that has succeeded; null without one. */
     public Boolean cancelled;
 
+    /** When that cancellation has ended. */
+    public double cancelledAt;
+
     /** One send with the name. */
     public static final class Version {
         public final double start;

@@ -36,10 +36,20 @@ public record TimerRule(History history, Conditions conditions, Excuses excuses)
         if (hasArrived && (next == null ? isCancelled(deadline, index) : isReplaced(version, next))) {
             return excuses.isMissing(repeatOf(version)) ? Finding.Kind.ENDED_TIMER_ARRIVED : null;
         }
+        if (hasArrived && next == null && isMissedByCancellation(deadline, version)) {
+            return Finding.Kind.ENDED_TIMER_ARRIVED;
+        }
         boolean mayBeCancelled = deadline.hasFailedCancellation || Boolean.TRUE.equals(deadline.cancelled);
         boolean mayBeReplaced =
                 next != null && (!isOneAttempt(next) || next.receipt.replaced() || wasHandedOver(version));
         return hasArrived || mayBeCancelled || mayBeReplaced ? null : Finding.Kind.TIMER_LOST;
+    }
+
+    /** Whether a cancellation has succeeded well before a timer was due. A handover gives a timer another clock. */
+    private boolean isMissedByCancellation(Deadline deadline, Deadline.Version version) {
+        return Boolean.FALSE.equals(deadline.cancelled)
+                && deadline.cancelledAt < version.start + version.delayMillis / 1_000.0 - 1
+                && !wasHandedOver(version);
     }
 
     /** A cancellation may have found only an earlier timer of the name, if that was left in another broker group. */

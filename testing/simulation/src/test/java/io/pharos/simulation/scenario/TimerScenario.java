@@ -38,10 +38,19 @@ record TimerScenario(Script script) {
             script.run("broker elect " + script.oneOf(script.elected) + " --yes");
         } else {
             int seconds = script.between(5, 60);
+            // As in a restart of a group without replicas.
+            boolean isFenced = script.chance(35);
+            if (isFenced) {
+                script.run("fence set " + group + " --yes");
+            }
             script.add(
                     "%s %s %d",
                     script.oneOf(List.of("kill", "kill", "freeze", "isolate")), script.serversOf(group), seconds);
             script.add("wait %d", seconds);
+            if (isFenced) {
+                script.pause(15, 20);
+                script.run("fence lift " + group);
+            }
         }
     }
 }
