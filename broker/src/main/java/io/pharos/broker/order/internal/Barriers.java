@@ -167,15 +167,21 @@ public final class Barriers {
      * Learns from the reports of the broker groups that respond, this one included. Returns whether that releases held keys.
      *
      * @param named the stuck keys that those know of
+     * @param isAbsent whether a broker group has been down for longer than a restart takes
      */
-    boolean update(String topic, String group, List<KnownProgress.Report> fresh, Stream<StuckKey> named) {
+    boolean update(
+            String topic,
+            String group,
+            List<KnownProgress.Report> fresh,
+            Stream<StuckKey> named,
+            Predicate<String> isAbsent) {
         Reader reader = new Reader(topic, group);
         Verdict before = requireNonNullElse(verdicts.get(reader), new Verdict(table, KnownProgress.none(topic, group)));
         Verdict next = new Verdict(
                 table,
                 before.progress().with(fresh, named, key -> isReleased(topic, key)),
                 fresh.stream().map(KnownProgress.Report::broker).collect(Collectors.toSet()),
-                clock.wallMillis());
+                isAbsent);
         synchronized (resets) {
             if (resets.containsKey(reader)) {
                 return false;

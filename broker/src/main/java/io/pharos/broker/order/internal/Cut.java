@@ -46,7 +46,7 @@ public record Cut(
         return move.to().version();
     }
 
-    /** Only after a recent move does a reader wait for an old broker group that is down and that it knows nothing of. */
+    /** Only after a recent move does a lite topic wait for an old broker group that is down. */
     boolean isRecent(long nowMillis) {
         return nowMillis - version() < RECENT.toMillis();
     }

@@ -25,6 +25,7 @@ public final class Offers implements MasterService {
     private final SendGate gate;
     private final CutTable table;
     private final BooleanSupplier isLevelFree;
+    private final BooleanSupplier storeAccepts;
     private final Function<String, Duration> oldestTransaction;
     private volatile long startNanos;
 
@@ -37,11 +38,13 @@ public final class Offers implements MasterService {
             OrderedReaders readers,
             SendGate gate,
             BooleanSupplier isLevelFree,
+            BooleanSupplier storeAccepts,
             Function<String, Duration> oldestTransaction) {
         this.context = context;
         this.readers = readers;
         this.gate = gate;
         this.isLevelFree = isLevelFree;
+        this.storeAccepts = storeAccepts;
         this.oldestTransaction = oldestTransaction;
         table = readers.queues().table();
     }
@@ -117,7 +120,8 @@ public final class Offers implements MasterService {
                         gate.ordered().contains(topic),
                         needsRecord(topic),
                         isLevelFree.getAsBoolean(),
-                        context.config().get().get(BrokerKeys.GRPC_SERVER_PORT) >= 0));
+                        context.config().get().get(BrokerKeys.GRPC_SERVER_PORT) >= 0,
+                        storeAccepts.getAsBoolean()));
     }
 
     private Gathering gathering(String topic, RouteFollowers followers) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +157,7 @@ public final class ReaderProgress {
     }
 
     /** Updates the barriers of the groups that a request has named. */
-    void learn(ExchangeSlots request, SlotPeers.Round round) {
+    void learn(ExchangeSlots request, SlotPeers.Round round, Predicate<String> isAbsent) {
         String topic = request.topic();
         Cut cut = table.latest(topic);
         if (cut.phase() == GetSlots.Phase.OPEN && cut.move().kind() != SlotMove.Kind.TRANSACTIONS) {
@@ -174,7 +175,7 @@ public final class ReaderProgress {
                                 reports.add(reportOf(broker, answer.version(), progress));
                                 stuck.addAll(progress.stuck());
                             }));
-            if (barriers.update(topic, group, reports, stuck.stream())) {
+            if (barriers.update(topic, group, reports, stuck.stream(), isAbsent)) {
                 keys.released(group, topic);
             }
         }

@@ -37,6 +37,7 @@ public final class SlotExchange {
     /** How soon a change of the route is noticed, and a broker or a name server that was away learns the slots. */
     private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 
+    private static final Duration RESTART_TIME = Duration.ofMinutes(2);
     private static final Duration MAX_PERIOD = Duration.ofMinutes(10);
 
     /** How soon keys that have waited for a while follow, once their earlier messages are finished. */
@@ -63,6 +64,22 @@ public final class SlotExchange {
         volatile int lastQueues;
         volatile boolean needsRecord;
         volatile Set<String> responding = Set.of();
+
+        /** Since when the route has lacked the master of each earlier owner of slots. */
+        volatile Map<String, Long> downSinceNanos = Map.of();
+
+        /** Returns the groups that have been down for longer than a restart takes. */
+        Set<String> noteAbsent(List<Cut> cuts, SlotPeers.Round round) {
+            long now = now();
+            downSinceNanos = cuts.stream()
+                    .flatMap(cut -> cut.move().participants().stream())
+                    .distinct()
+                    .filter(round::isDown)
+                    .collect(Collectors.toMap(broker -> broker, broker -> downSinceNanos.getOrDefault(broker, now)));
+            return downSinceNanos.keySet().stream()
+                    .filter(broker -> now - downSinceNanos.get(broker) > RESTART_TIME.toNanos())
+                    .collect(Collectors.toSet());
+        }
     }
 
     public SlotExchange(
@@ -162,7 +179,7 @@ public final class SlotExchange {
                 .thenComposeAsync(
                         round -> {
                             own.responding = Set.copyOf(round.answers().keySet());
-                            progress.learn(request, round);
+                            progress.learn(request, round, own.noteAbsent(table.of(topic), round)::contains);
                             return log.isMaster()
                                     ? advance(topic, own.machine, round)
                                             .thenCompose(done -> publish(topic, own.machine, round))
@@ -216,7 +233,7 @@ public final class SlotExchange {
                 && round.route().queues().stream().anyMatch(queues -> !round.isWritable(queues.brokerName()));
         return step != MoveMachine.Step.PLAN || staysEnded
                 ? CompletableFuture.completedFuture(null)
-                : peers.abandoned(topic, slots, round.route())
+                : peers.abandoned(topic, slots, round.route(), broker -> isAbleToStore(broker, topic, round))
                         .thenAcceptAsync(
                                 abandoned -> machine.plan(
                                                 wanted(topic, cut, round, abandoned, machine),
@@ -226,14 +243,25 @@ public final class SlotExchange {
                                 worker);
     }
 
-    private WantedSlots wanted(
-            String topic, Cut cut, SlotPeers.Round round, Set<String> abandoned, MoveMachine machine) {
+    private boolean isAbleToStore(String broker, String topic, SlotPeers.Round round) {
+        QueueOffer offer = offersIn(topic, round).get(broker);
+        QueueOffer.Senders own = offer == null ? null : offer.senders();
+        return own != null && own.storeAccepts() && !round.route().brokers().isEmpty() && !round.isDown(broker);
+    }
+
+    private Map<String, QueueOffer> offersIn(String topic, SlotPeers.Round round) {
         Map<String, QueueOffer> all = new HashMap<>(Map.of(peers.ownName(), offers.of(topic)));
         round.answers()
                 .forEach((broker, answer) ->
                         all.put(broker, requireNonNullElse(answer.offer(), QueueOffer.unknown(true))));
+        return all;
+    }
+
+    private WantedSlots wanted(
+            String topic, Cut cut, SlotPeers.Round round, Set<String> abandoned, MoveMachine machine) {
         SlotMove.Kind last = cut.move().kindAt(context.clock().wallMillis());
-        return new WantedSlots(cut.move().to(), last, round.route(), all, abandoned, machine.limits(now()));
+        return new WantedSlots(
+                cut.move().to(), last, round.route(), offersIn(topic, round), abandoned, machine.limits(now()));
     }
 
     private CompletableFuture<Void> publish(String topic, MoveMachine machine, SlotPeers.Round round) {

@@ -87,8 +87,12 @@ public record SlotPeers(ClusterClient cluster, String ownName) {
         });
     }
 
-    /** The groups with slots that each responding name server has fenced for a topic, or no longer counts as members. */
-    CompletableFuture<Set<String>> abandoned(String topic, Slots slots, TopicRoute route) {
+    /**
+     * The groups with slots that each responding name server has fenced for a topic, or no longer counts as members. Apache
+     * RocketMQ's name servers list no fences, so there it is those that are {@code ableToStore}, and read-only in the route.
+     */
+    CompletableFuture<Set<String>> abandoned(
+            String topic, Slots slots, TopicRoute route, Predicate<String> ableToStore) {
         if (!WantedSlots.needsAbandoned(slots, route)) {
             return CompletableFuture.completedFuture(Set.of());
         }
@@ -97,6 +101,7 @@ public record SlotPeers(ClusterClient cluster, String ownName) {
                         askNameServers(new GetBrokerRoster(), BrokerRoster::decode),
                         (fences, rosters) -> slots.owners().stream()
                                 .filter(owner -> holdsForAll(fences, list -> hasFence(list, owner, topic))
+                                        || (fences.isEmpty() && ableToStore.test(owner))
                                         || holdsForAll(rosters, roster -> hasRemoved(roster, owner)))
                                 .collect(Collectors.toSet()));
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class Verdict implements HeldKeys {
     private final CutTable table;
     private final KnownProgress progress;
     private final Set<String> responding;
-    private final long checkedMillis;
+    private final Predicate<String> isAbsent;
     private final Map<Barrier, Optional<Place>> blockers = new ConcurrentHashMap<>();
 
     private volatile @Nullable Map<Long, Long> heldFrom;
@@ -28,18 +29,18 @@ final class Verdict implements HeldKeys {
 
     /** No exchange has checked the progress yet, so all barriers are closed. */
     Verdict(CutTable table, KnownProgress progress) {
-        this(table, progress, Set.of(), 0);
+        this(table, progress, Set.of(), broker -> false);
     }
 
-    Verdict(CutTable table, KnownProgress progress, Set<String> responding, long checkedMillis) {
-        this.checkedMillis = checkedMillis;
+    Verdict(CutTable table, KnownProgress progress, Set<String> responding, Predicate<String> isAbsent) {
+        this.isAbsent = isAbsent;
         this.table = table;
         this.progress = progress;
         this.responding = responding;
     }
 
     Verdict with(KnownProgress other) {
-        return new Verdict(table, other, responding, checkedMillis);
+        return new Verdict(table, other, responding, isAbsent);
     }
 
     KnownProgress progress() {
@@ -75,7 +76,7 @@ final class Verdict implements HeldKeys {
                             && stageAt(source) < 2 * cut.version() + (late.contains(source) ? 1 : 0)) {
                         return source;
                     }
-                    if (cut.isReleased(source.broker()) || isGone(source, cut)) {
+                    if (cut.isReleased(source.broker()) || isGone(source)) {
                         targets.add(source);
                     }
                 }
@@ -85,12 +86,12 @@ final class Verdict implements HeldKeys {
     }
 
     private boolean waitsFor(Place source, Cut cut) {
-        return (!cut.isReleased(source.broker()) || hasReturned(source, cut)) && !isGone(source, cut);
+        return (!cut.isReleased(source.broker()) || hasReturned(source, cut)) && !isGone(source);
     }
 
-    /** An operator may have disposed of a broker group without a drain, which must not stop new groups and replays for ever. */
-    private boolean isGone(Place source, Cut cut) {
-        return !cut.isRecent(checkedMillis)
+    /** An operator may have retired a broker group without a drain. That stops only the groups with a known backlog there. */
+    private boolean isGone(Place source) {
+        return isAbsent.test(source.broker())
                 && progress.reportOf(source.broker()).isEmpty()
                 && table.latest(progress.topic()).move().to().queuesUsedOn(source.broker()) == 0;
     }

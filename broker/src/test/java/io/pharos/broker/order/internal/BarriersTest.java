@@ -12,10 +12,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,9 @@ class BarriersTest {
 
     private final CutTable table = new CutTable();
 
+    /** The broker groups that have been down for longer than a restart takes. */
+    private final Set<String> absent = new HashSet<>();
+
     private static ManualClock clockAtMove() {
         ManualClock clock = new ManualClock();
         clock.jumpWallTo(MOVE.to().version());
@@ -44,11 +48,11 @@ class BarriersTest {
     }
 
     /** Returns whether held keys are released. */
-    private static boolean report(Barriers barriers, Map<String, List<Long>> stages, StuckKey... stuck) {
+    private boolean report(Barriers barriers, Map<String, List<Long>> stages, StuckKey... stuck) {
         List<KnownProgress.Report> reports = new ArrayList<>();
         reports.add(new KnownProgress.Report("b", 2, List.of(), List.of()));
         stages.forEach((broker, own) -> reports.add(new KnownProgress.Report(broker, 2, own, List.of(stuck))));
-        return barriers.update("orders", "billing", reports, Stream.of(stuck));
+        return barriers.update("orders", "billing", reports, Stream.of(stuck), absent::contains);
     }
 
     @Test
@@ -120,7 +124,7 @@ class BarriersTest {
     }
 
     /** How far a reader at the start of the queue may read after a report of these stages. */
-    private static long limitAfter(Barriers barriers, Map<String, List<Long>> stages) {
+    private long limitAfter(Barriers barriers, Map<String, List<Long>> stages) {
         barriers.limit(QUEUE, 0, 30);
         report(barriers, stages);
         return barriers.limit(QUEUE, 0, 30);
@@ -145,12 +149,11 @@ class BarriersTest {
 
     @Test
     void newGroupStopsWaitingForABrokerThatWasRetiredWithoutADrain() {
-        ManualClock clock = clockAtMove();
-        Barriers barriers = new Barriers(table, "b", clock);
+        Barriers barriers = new Barriers(table, "b", clockAtMove());
         apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
         assertThat(limitAfter(barriers, Map.of())).isEqualTo(10);
 
-        clock.advance(Duration.ofDays(3));
+        absent.add("a");
         assertThat(limitAfter(barriers, Map.of())).isEqualTo(30);
 
         assertThat(limitAfter(barriers, Map.of("a", List.of(FINISHED - 1)))).isEqualTo(10);

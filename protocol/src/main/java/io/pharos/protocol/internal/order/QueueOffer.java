@@ -24,6 +24,7 @@ public record QueueOffer(
      * @param needsSlots whether the topic has such sends, and is ordered or read in order
      * @param needsRecord whether it lacks those slots, or a record of a formula
      * @param isLevelFree see {@link GetSlots.Status}
+     * @param storeAccepts false while the store refuses writes, which closes the queues in the route but moves no key
      */
     public record Senders(
             List<GetSlots.Placement> formulas,
@@ -32,7 +33,8 @@ public record QueueOffer(
             boolean needsSlots,
             boolean needsRecord,
             boolean isLevelFree,
-            boolean servesGrpc) {}
+            boolean servesGrpc,
+            boolean storeAccepts) {}
 
     /** Stands in for a master of Pharos 1.3.0, which finishes a move, but begins none. */
     public static QueueOffer unknown(boolean hasRoutedProducers) {

@@ -69,7 +69,8 @@ class WantedSlotsTest {
                                 needsSlots,
                                 needsRecord,
                                 true,
-                                !name.equals(withoutGrpc)))));
+                                !name.equals(withoutGrpc),
+                                true))));
         offers.computeIfPresent(
                 earlierRelease, (name, offer) -> new QueueOffer(offer.queues(), hasRoutedProducers, routeUse, null));
         return new WantedSlots(

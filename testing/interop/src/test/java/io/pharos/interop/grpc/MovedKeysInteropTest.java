@@ -19,6 +19,7 @@ import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.ChildJvm;
 import io.pharos.interop.peer.Lab;
 import io.pharos.interop.peer.LabRestart;
+import io.pharos.interop.peer.MqAdmin;
 import io.pharos.interop.peer.NameServer;
 import io.pharos.interop.peer.PopPeers;
 import io.pharos.interop.peer.PreviousBuild;
@@ -244,6 +245,27 @@ class MovedKeysInteropTest {
         run("topic rebalance orders --give-up-order -y");
 
         assertThat(brokerOfNewProducer()).isEqualTo("b");
+    }
+
+    /** They do not say why a group is read-only. */
+    @Test
+    void keysLeaveAGroupWhoseWritesApacheNameServersHaveStopped() {
+        nameServers.add(lab.nameServer(NameServer.Kind.STOCK));
+        Stream.of("a", "b")
+                .map(name -> lab.broker(BrokerSpec.master(name, addresses()).as(Broker.Kind.PHAROS)))
+                .toList()
+                .forEach(broker -> broker.awaitRegistered(nameServers.get(0)));
+        run("topic create orders -q 1");
+        run("topic rebalance orders");
+        assertThat(brokerOfNewProducer()).isEqualTo("a");
+
+        assertThat(MqAdmin.shared().run(addresses(), "wipeWritePerm", "-b", "a").out())
+                .contains("OK");
+        await().ignoreExceptions().until(() -> brokerOfNewProducer().equals("b"));
+
+        assertThat(MqAdmin.shared().run(addresses(), "addWritePerm", "-b", "a").out())
+                .contains("OK");
+        await().ignoreExceptions().until(() -> brokerOfNewProducer().equals("a"));
     }
 
     /** One that has known the lost group waits two minutes for its restart. */

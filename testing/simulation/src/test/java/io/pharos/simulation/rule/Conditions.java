@@ -3,6 +3,7 @@ package io.pharos.simulation.rule;
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.Outage;
+import io.pharos.simulation.history.Reading;
 import io.pharos.simulation.scenario.Scenario;
 import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.scenario.Step.Verb;
@@ -20,6 +21,8 @@ public final class Conditions {
 
     /** A replica that returns is in the sync state set again after this time. */
     private static final double REJOIN_SECONDS = 5;
+
+    private static final double RESTART_SECONDS = 120;
 
     private final Scenario scenario;
     private final History history;
@@ -148,6 +151,14 @@ public final class Conditions {
                 || Step.WRITE_STOPS.entrySet().stream()
                         .anyMatch(stop -> isInForce(
                                 stop.getKey().formatted(group), stop.getValue().formatted(group), from, to));
+    }
+
+    /** Whether a group without keys has been down for longer than a restart takes, and since before a reading began. */
+    boolean countsAsRetired(Outage outage, Reading reading, double time) {
+        return outage.isTotal()
+                && outage.start() < reading.start()
+                && outage.start() + RESTART_SECONDS < time
+                && mayBeFenced(outage.group, outage.start(), outage.start());
     }
 
     static boolean stopsWrites(Command command, String group) {

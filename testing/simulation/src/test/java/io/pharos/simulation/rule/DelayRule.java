@@ -158,6 +158,8 @@ public final class DelayRule {
         }
         boolean needsOldQueues = history.outages.stream()
                 .filter(outage -> outage.group != null && outage.overlaps(from - Conditions.NOTICE_SECONDS, to))
+                .filter(outage -> outage.kind != Verb.KILL
+                        || !conditions.countsAsRetired(outage, reading, from - Conditions.NOTICE_SECONDS))
                 .anyMatch(outage -> !wasFinishedWith(reading, outage, to));
         return needsOldQueues ? Excuse.OLD_QUEUES_DOWN : null;
     }

@@ -134,7 +134,10 @@ public final class OrderRule {
         if (earlier.queue().equals(later.queue())) {
             return null;
         }
-        if (history.commands.stream().anyMatch(command -> givesUpOrder(command, from, to, processed))) {
+        if (history.commands.stream().anyMatch(command -> givesUpOrder(command, from, to, processed))
+                || conditions.outagesOf(earlier.queue().brokerName(), reading.start(), processed).stream()
+                        .anyMatch(outage -> conditions.countsAsRetired(
+                                outage, reading, Math.min(outage.end() + NOTICE_SECONDS, processed)))) {
             return Excuse.ORDER_GIVEN_UP;
         }
         if ((reading.isReplay && mayLackSlotsAfterDrain(earlier.queue().brokerName(), reading.start(), processed))

@@ -104,6 +104,7 @@ public final class OrderFeature implements Feature {
                 readers,
                 gate,
                 () -> usesSlots() || (file.isNewStore() && supportsSlots()),
+                () -> storage.store().refusal().isEmpty(),
                 others.transactions::oldestAge);
         exchange = new SlotExchange(context, log, gate, peers, progress, offers, worker);
         reports = new SlotReports(readers, gate, exchange, names, offers, context.clock());
