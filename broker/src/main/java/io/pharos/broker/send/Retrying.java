@@ -152,6 +152,23 @@ public final class Retrying {
         return request.reconsumeTimes() <= max && retry.queues() > 0 && !givenUp;
     }
 
+    /**
+     * Whether a send is the retry or the dead letter that Pharos's client stores at the broker of the failed message. A read-only
+     * broker accepts it like a send-back, because that message cannot be finished otherwise.
+     */
+    static boolean replacesSendBack(SendMessage request) {
+        return request.topic().startsWith(Names.RETRY)
+                && (groupOf(request).equals(request.producerGroup())
+                        || GroupPause.REQUESTED_LETTERS.equals(request.producerGroup()));
+    }
+
+    /** Whether a consumer gives a message up by this send. A full disk accepts it like a send-back. */
+    boolean isLetterOfConsumer(SendMessage request) {
+        return request.topic().startsWith(Names.RETRY)
+                && (isFromConsumer(request) || GroupPause.REQUESTED_LETTERS.equals(request.producerGroup()))
+                && !shouldRetry(request, groupOf(request));
+    }
+
     private static boolean isFromConsumer(SendMessage request) {
         return !Deduplication.TOOLS_GROUP.equals(request.producerGroup())
                 && !GroupPause.REQUESTED_LETTERS.equals(request.producerGroup())
@@ -400,7 +417,9 @@ public final class Retrying {
         if (isPaused) {
             throw refusalInPause(groupOf(request));
         }
-        StoreResponses.checkWritable(store);
+        if (!isLetterOfConsumer(request)) {
+            StoreResponses.checkWritable(store);
+        }
         TopicConfig topic = findOrCreate(name, 1, message.bornHost().address());
         writability.checkTopic(topic);
         return new Message(

@@ -171,7 +171,8 @@ public final class Sending {
         String peer = exchange.connection().peer();
         TopicConfig topic = topicOf(received, exchange.connection().host());
         onSend.accept(topic.name());
-        writability.check(topic);
+        checkBroker(received);
+        writability.checkTopic(topic);
         int queue = queueOf(received, topic, peer);
         int length = received.body().remaining();
         int limit = maxMessageBytes.getAsInt();
@@ -229,7 +230,11 @@ public final class Sending {
             Message message, String uniqueKey, SendMessage request, TopicConfig topic) {
         Message routed = retrying.route(message, request);
         Message retry = RetryProperties.trimmed(routed, routed.topic().startsWith(Names.DEAD_LETTERS));
-        return stages.store(List.of(retry), admitted(request, topic, retry, uniqueKey), store::appendAll)
+        Send send = admitted(request, topic, retry, uniqueKey);
+        return (retrying.isLetterOfConsumer(request)
+                        ? stages.store(
+                                List.of(retry), send, (letters, wait) -> store.appendCopy(letters.getFirst(), wait))
+                        : stages.store(List.of(retry), send, store::appendAll))
                 .thenApply(reply -> {
                     retrying.stored(request, retry.topic());
                     return reply;
@@ -406,13 +411,21 @@ public final class Sending {
             throw new RequestFailed(
                     ResponseCode.NO_PERMISSION, "Sending message to topic[" + request.topic() + "] is forbidden.");
         }
-        writability.checkBroker();
-        StoreResponses.checkWritable(store);
+        checkBroker(request);
+        if (!retrying.isLetterOfConsumer(request)) {
+            StoreResponses.checkWritable(store);
+        }
         return newTopics.create(
                 host,
                 () -> request.topic().startsWith(Names.RETRY)
                         ? topics.createForRetry(request.topic(), 1)
                         : topics.createForSend(request.topic(), request.defaultTopic(), request.defaultTopicQueues()));
+    }
+
+    private void checkBroker(SendMessage request) {
+        if (!Retrying.replacesSendBack(request)) {
+            writability.checkBroker();
+        }
     }
 
     private static int queueOf(SendMessage request, TopicConfig topic, String peer) {

@@ -18,8 +18,12 @@ import io.pharos.admin.internal.drain.IgnoredByDrain;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.StartPosition;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.SkipDelayedMessages;
+import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
@@ -286,6 +290,55 @@ class DrainTest {
                     .containsEntry("REAL_TOPIC", retry ? "%RETRY%billing" : "orders");
             assertThat(record.reconsumeTimes()).isEqualTo(retry ? 1 : 0);
         }
+    }
+
+    @Test
+    void handoverLeavesOutTheDelayedMessagesOfADeletedTopic() throws Exception {
+        cluster.ok("topic create payroll -q 1");
+        old.commit("billing", "payroll", 0, 0);
+        send(old, "payroll", "deleted", "DELAY=" + TWO_HOURS);
+        Messages.sendBack(old, "billing", send(old, "payroll", "deleted retry"), TWO_HOURS);
+        cluster.ok("topic delete payroll --yes");
+        cluster.ok("topic create payroll -q 1");
+        send(old, "payroll", "new", "DELAY=" + TWO_HOURS);
+        BrokerClient fresh = replacement("timerWheelEnable=false");
+
+        assertThat(settle(drain(true)).blockers()).isEmpty();
+
+        assertThat(Messages.read(fresh, DelayLevels.TOPIC, TWO_HOURS - 1))
+                .extracting(record -> UTF_8.decode(record.body()).toString())
+                .containsExactly("new");
+    }
+
+    @Test
+    void listenerThatFailsDuringADrainKeepsItsLettersAndRetries() throws Exception {
+        cluster.ok("topic create jobs -q 1");
+        cluster.ok("group create workers --backoff 20m");
+        List.of("hopeless", "retry").forEach(body -> send(old, "jobs", body));
+        old.commit("workers", "jobs", 0, 0);
+        BrokerClient fresh = replacement();
+        Drain drain = drain(true);
+        await().until(() -> !drain.step().safeToStop() && old.config().number("brokerPermission") == 4);
+
+        try (PharosClient client = PharosClient.connect(cluster.addresses())) {
+            var unused = client.consumer("workers")
+                    .subscribe("jobs")
+                    .startFrom(StartPosition.EARLIEST)
+                    .usePop(Duration.ofMinutes(1))
+                    .deadLetterOn(IllegalArgumentException.class)
+                    .recordFailureCause()
+                    .listen(message -> {
+                        throw message.text().equals("hopeless")
+                                ? new IllegalArgumentException("no such account")
+                                : new IllegalStateException("try later");
+                    });
+
+            await().until(() -> drain.step().safeToStop());
+        }
+        assertThat(cluster.ok("dlq list workers")).contains("no such account");
+        assertThat(fresh.read(new ListTimers(TimerKey.FIRST), ListTimers::decodePage))
+                .extracting(timer -> UTF_8.decode(timer.record().body()).toString())
+                .containsExactly("retry");
     }
 
     @Test

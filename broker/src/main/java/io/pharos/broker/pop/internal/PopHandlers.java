@@ -27,6 +27,7 @@ import io.pharos.protocol.internal.pop.NamedPop;
 import io.pharos.protocol.internal.pop.PushPop;
 import io.pharos.protocol.internal.pull.BulkPop;
 import io.pharos.protocol.internal.pull.CarriedAcks;
+import io.pharos.protocol.internal.retry.RetryFields;
 import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
@@ -348,7 +349,9 @@ public final class PopHandlers {
             attempts.ended(key, receipt.popTime());
         }
         // Front ends and Pharos's client extend the time of a message that is still being processed.
-        if (expected == RenewLease.ANY && !isLite && !consumers.contains(exchange.connection())) {
+        boolean hasFailed = exchange.command().ext().get(RetryFields.FAILED) != null
+                || (expected == RenewLease.ANY && !consumers.contains(exchange.connection()));
+        if (hasFailed && !isLite) {
             service.deferred(queueOf(delivery), delivery.offset(), receipt.popTime());
         }
         return changed.thenApply(visibleAt -> new ChangeInvisibleTime.Answer(

@@ -4,7 +4,9 @@ import io.pharos.broker.queue.internal.LocalQueues;
 import io.pharos.broker.queue.internal.QueueRead;
 import io.pharos.broker.queue.internal.QueueSource;
 import io.pharos.broker.queue.internal.ReadResult;
+import io.pharos.broker.storage.internal.MessageLookup;
 import io.pharos.broker.storage.internal.RetryOrigin;
+import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.Names;
 import io.pharos.store.MessageStore;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queues as consumers read them. A group's retry topic hides the retries of deleted topics, and its dead letter topic hides
- * the dropped letters. Thread-safe.
+ * the dropped letters. The delay levels, which a drain reads, hide all messages of deleted topics. Thread-safe.
  */
 public final class GroupQueues implements QueueSource {
     private final MessageStore store;
@@ -62,6 +64,9 @@ public final class GroupQueues implements QueueSource {
         if (topic.startsWith(Names.RETRY) && topic.indexOf('+') < 0) {
             onRetriesRead.accept(topic.substring(Names.RETRY.length()));
             return hiding(read, record -> RetryOrigin.isDeleted(store, topic, record));
+        }
+        if (topic.equals(DelayLevels.TOPIC)) {
+            return hiding(read, new MessageLookup(store)::isDeleted);
         }
         return topic.startsWith(Names.DEAD_LETTERS) && dropped.countFrom(topic, read.queueId(), read.offset()) > 0
                 ? hiding(read, dropped::contains)

@@ -232,6 +232,16 @@ class NoSpaceLeftTest {
         assertThat(server().ranges("%DLQ%keyed", 1).get(0).max()).isEqualTo(1);
     }
 
+    /** The client sends such a letter itself, to add the cause. */
+    @Test
+    void consumerStoresADeadLetterWithItsCause() {
+        createGroup("rejecting", "");
+        try (PopConsumer consumer = consumer("rejecting", TOPIC)) {
+            consumer.deadLetter(next(consumer), new IllegalArgumentException("no such account"));
+        }
+        assertThat(server().ranges("%DLQ%rejecting", 1).get(0).max()).isEqualTo(1);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void restartLosesNothingAndRepeatsNothing(boolean isKilled) {
