@@ -446,7 +446,7 @@ public final class TopicAdmin {
                             if (change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
                                 clearInheritedRetention(broker, current, changed);
                             }
-                            broker.putTopic(changed.withAttributes(change.attributes()));
+                            broker.putTopic(changed.withAttributes(change.editsOf(current)));
                             return "updated to " + text(changed) + retentionText(broker, changed, change);
                         }))
                 .sharing(shared));

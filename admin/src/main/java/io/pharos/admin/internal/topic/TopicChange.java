@@ -4,9 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.catalog.ChangeTag;
+import io.pharos.protocol.internal.lifetime.TopicHold;
+import io.pharos.protocol.internal.storage.ReserveTime;
 import io.pharos.protocol.route.TopicConfig;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Topic settings to apply. A null value keeps the current setting, or the default for a new topic.
  *
+ * @param removed the names of the attributes to remove
  * @param confirmed the catalog's fields for which the operator has agreed to lose messages, also on a group that is down
  */
 public record TopicChange(
@@ -22,6 +27,7 @@ public record TopicChange(
         @Nullable Integer permission,
         @Nullable Boolean ordered,
         Map<String, String> attributes,
+        Set<String> removed,
         List<String> confirmed) {
     public static final int MAX_QUEUES = 65_535;
 
@@ -36,7 +42,7 @@ public record TopicChange(
             @Nullable Integer permission,
             @Nullable Boolean ordered,
             Map<String, String> attributes) {
-        this(readQueues, writeQueues, permission, ordered, attributes, List.of());
+        this(readQueues, writeQueues, permission, ordered, attributes, Set.of(), List.of());
     }
 
     /** With what the operator was asked, and has agreed to. */
@@ -45,7 +51,24 @@ public record TopicChange(
                         Stream.of(ChangeTag.READ_QUEUES).filter(field -> hidesQueues),
                         Stream.of(ChangeTag.RETENTION).filter(field -> expiresMessages))
                 .toList();
-        return new TopicChange(readQueues, writeQueues, permission, ordered, attributes, fields);
+        return new TopicChange(readQueues, writeQueues, permission, ordered, attributes, removed, fields);
+    }
+
+    public TopicChange removing(Set<String> names) {
+        if (names.contains(ReserveTime.ATTRIBUTE)) {
+            throw AdminException.invalid("removing the retention can expire messages; use --retention default");
+        }
+        if (!Collections.disjoint(names, attributes.keySet())) {
+            throw AdminException.invalid("an attribute cannot be set and removed at once; give it only once");
+        }
+        return new TopicChange(readQueues, writeQueues, permission, ordered, attributes, Set.copyOf(names), confirmed);
+    }
+
+    /** The attributes of the request that changes a topic. */
+    Map<String, String> editsOf(TopicConfig topic) {
+        Map<String, String> edits = new TreeMap<>(attributes);
+        removed.stream().filter(topic.attributes()::containsKey).forEach(name -> edits.put("-" + name, ""));
+        return edits;
     }
 
     public boolean isEmpty() {
@@ -56,6 +79,7 @@ public record TopicChange(
     public TopicConfig applyTo(TopicConfig topic) {
         Map<String, String> merged = new TreeMap<>(topic.attributes());
         merged.putAll(attributes);
+        merged.keySet().removeAll(removed);
         TopicConfig changed = new TopicConfig(
                 topic.name(),
                 requireNonNullElse(readQueues, topic.readQueues()),
@@ -68,6 +92,11 @@ public record TopicChange(
         if ((readQueues != null || writeQueues != null) && changed.writeQueues() > changed.readQueues()) {
             throw AdminException.invalid(changed.writeQueues()
                     + " write queues need at least as many read queues, or some messages are never consumed");
+        }
+        if (TopicHold.of(topic) != null
+                && (removed.contains(TopicHold.GROUPS_ATTRIBUTE) || removed.contains(TopicHold.MAX_AGE_ATTRIBUTE))) {
+            throw AdminException.invalid("topic " + topic.name()
+                    + " keeps unread messages; end that with --keep-max-age off before you remove its attributes");
         }
         return changed;
     }
@@ -91,7 +120,8 @@ public record TopicChange(
                         Stream.ofNullable(writeQueues).map(given -> "writeQueueNums"),
                         Stream.ofNullable(permission).map(given -> "perm"),
                         Stream.ofNullable(ordered).map(given -> "order"),
-                        attributes.keySet().stream().map(ChangeTag::fieldOfAttribute),
+                        Stream.concat(attributes.keySet().stream(), removed.stream())
+                                .map(ChangeTag::fieldOfAttribute),
                         confirmed.stream().map(field -> ChangeTag.CONFIRMED + field))
                 .flatMap(names -> names)
                 .toList();

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -131,9 +132,12 @@ public final class TopicCommand extends CommandGroup {
         @Mixin
         private ScopeOptions scope = new ScopeOptions();
 
+        @Option(names = "--remove-attribute", paramLabel = "KEY", description = "Removes an attribute. Repeatable.")
+        private Set<String> removed = new TreeSet<>();
+
         @Override
         protected int run() throws IOException {
-            TopicChange change = settings.get();
+            TopicChange change = settings.get().removing(removed);
             if (change.isEmpty()) {
                 throw usage("give a setting to change, such as --queues");
             }
