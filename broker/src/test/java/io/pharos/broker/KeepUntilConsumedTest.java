@@ -5,12 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.DeleteGroup;
 import io.pharos.protocol.broker.GetMinOffset;
+import io.pharos.protocol.broker.PopMessage;
+import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
+import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.group.GetLosses;
 import io.pharos.protocol.internal.storage.GetStorageStatus;
 import io.pharos.protocol.internal.storage.StorageStatus;
+import io.pharos.protocol.message.Records;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics that keep a group's unread messages, through the requests of running brokers. */
 @Tag(Tags.INTEGRATION)
@@ -121,6 +127,28 @@ class KeepUntilConsumedTest {
         rig.ok(new UpdateConsumerOffset(GROUP, "T", 0, 1));
         await().until(() -> min("T") == 1);
         assertThat(holds()).isEmpty();
+    }
+
+    /** Apache RocketMQ's clients ask for the end by default. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewGroupStartsAtTheMessagesThatWereKeptForIt(boolean pops) throws Exception {
+        start();
+        rig.send("expired");
+        rig.topic("reserve.time=1");
+        awaitCheck(Duration.ofHours(5));
+        await().until(() -> min("T") == 1);
+        rig.topic(GROUPS, MAX_AGE);
+        rig.send("kept");
+        rig.after(Duration.ofDays(1));
+
+        if (pops) {
+            Command popped = rig.ok(new PopMessage(GROUP, "T", 0, 32, 60_000, 0, 0, false, null, null, false, null));
+            assertThat(LifetimeRig.bodies(Records.of(popped.body()))).containsExactly("kept");
+        } else {
+            Command start = rig.ok(new QueryConsumerOffset(GROUP, "T", 0, null));
+            assertThat(QueryConsumerOffset.Answer.from(start.ext()).offset()).isEqualTo(1);
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
 import io.pharos.broker.feature.internal.ExtensionPoint;
+import io.pharos.broker.position.internal.KeptTopics;
 import io.pharos.broker.position.internal.QueueEnds;
 import io.pharos.broker.position.internal.Start;
 import io.pharos.broker.position.internal.Start.State;
@@ -50,6 +51,7 @@ final class GroupStarts implements Starts {
             .build();
 
     private final ExtensionPoint<StartPeers> peers = new ExtensionPoint<>(StartPeers.class);
+    private final ExtensionPoint<KeptTopics> keptTopics = new ExtensionPoint<>(KeptTopics.class);
     private final Offsets offsets;
     private final ProgressTable progress;
     private final OffsetQuota quota;
@@ -178,7 +180,7 @@ final class GroupStarts implements Starts {
             return recorded;
         }
         if (!hasOffsets(key)) {
-            return null;
+            return keptTopics.orElse(KeptTopics.NONE).isKeptFor(key.group(), key.topic()) ? Start.BEFORE_ALL : null;
         }
         return recorded == null ? Start.BEFORE_ALL : recorded.in(State.BINDING);
     }
@@ -224,5 +226,10 @@ final class GroupStarts implements Starts {
     @Override
     public ExtensionPoint<StartPeers> peers() {
         return peers;
+    }
+
+    @Override
+    public ExtensionPoint<KeptTopics> keptTopics() {
+        return keptTopics;
     }
 }

@@ -50,6 +50,12 @@ public final class Holders {
         return new TreeMap<>(byTopic);
     }
 
+    /** Whether a topic's hold names a group. */
+    public boolean isNamed(String group, String topic) {
+        TopicHold hold = byTopic.get(topic);
+        return hold != null && hold.groups().contains(group);
+    }
+
     boolean exists(String group) {
         return groups.contains(group);
     }

@@ -40,4 +40,7 @@ public interface Starts {
     OptionalLong offset(String group, String topic, int queueId);
 
     ExtensionPoint<StartPeers> peers();
+
+    /** A new group starts at the oldest message of a topic that is kept for it. */
+    ExtensionPoint<KeptTopics> keptTopics();
 }

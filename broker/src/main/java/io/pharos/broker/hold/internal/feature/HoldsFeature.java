@@ -8,6 +8,7 @@ import io.pharos.broker.hold.internal.HeldMessages;
 import io.pharos.broker.hold.internal.Holders;
 import io.pharos.broker.metrics.internal.BrokerMetrics;
 import io.pharos.broker.offset.Offsets;
+import io.pharos.broker.position.internal.KeptTopics;
 import io.pharos.broker.retention.internal.Holds;
 import io.pharos.broker.retention.internal.RetentionPolicy;
 import io.pharos.broker.state.internal.WayBack;
@@ -77,10 +78,11 @@ public final class HoldsFeature implements Feature {
                         TopicHold.MAX_AGE_ATTRIBUTE, age -> TopicHold.parseAge(age) >= 0, TopicHold.EXPECTED_AGE));
         broker.extend(TopicCheck.class, changes -> changes.forEach(this::check));
         broker.extend(Holds.class, held);
+        broker.extend(KeptTopics.class, holders::isNamed);
         broker.job(held.job());
         broker.wayBack(WayBack.resumes(
                         "Topics that keep messages until they are consumed",
-                        "Unread messages are deleted by fileReservedTime. Apache RocketMQ cannot remove the attributes, so do that first.")
+                        "Unread messages are deleted by fileReservedTime. Apache RocketMQ cannot remove the attributes, so first use --keep-max-age off, and then --remove-attribute.")
                 .naming(() -> holders.configured().keySet())
                 .checking(GetWayBack.Kind.LOSS, this::lostOnTheWayBack));
         broker.metrics(this::register);

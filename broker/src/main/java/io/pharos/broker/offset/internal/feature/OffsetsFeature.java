@@ -68,6 +68,7 @@ public final class OffsetsFeature implements Feature {
         broker.masterService(offsets.replicated());
         broker.extend(ReplayedDeletions.class, offsets.replicated()::forgetTopic);
         broker.extensionPoint(offsets.positions().starts().peers());
+        broker.extensionPoint(offsets.positions().starts().keptTopics());
         broker.onConfigure(next -> rescheduleMaintenance(next, false));
         broker.onStart(() -> {
             rescheduleMaintenance(config.get(), true);
