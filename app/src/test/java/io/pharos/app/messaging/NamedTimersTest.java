@@ -158,6 +158,14 @@ class NamedTimersTest {
         assertThat(cluster.fails("timer cancel " + TOPIC + " order-2")).contains("b failed", "run the command again");
     }
 
+    @Test
+    void restartWarnsThatNamesLeaveAGroupWithoutReplicas() {
+        assertThat(cluster.expect(0, "restart --dry-run --force").all()).doesNotContain("timer names");
+        setAll();
+        assertThat(cluster.expect(0, "restart --dry-run --force").all())
+                .contains("its timer names go to another broker group");
+    }
+
     /** As during {@code pharos restart}. */
     @Test
     void fencedGroupThatIsDownFailsCancellationsUntilItIsRemoved() {

@@ -16,6 +16,7 @@ import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.internal.order.LimitSlots.Intent;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -160,6 +161,11 @@ public final class RollingRestart {
                 DrainPlan drain = DrainPlan.check(broker);
                 drain.problems().forEach(problem -> problems.add(server + ": " + problem));
                 drain.warnings().forEach(warning -> warnings.add(server + ": " + warning));
+                if (broker.runtime().stats().values().containsKey(RuntimeKeys.NAMED_TIMERS)) {
+                    warnings.add(server + ": its timer names go to another broker group during its restart, so a timer"
+                            + " that is replaced meanwhile arrives too; cancel a timer before you set it again, or add"
+                            + " replicas");
+                }
             } else {
                 rules.check(server)
                         .ifPresent(refusal ->

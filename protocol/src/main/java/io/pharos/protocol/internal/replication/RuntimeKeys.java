@@ -32,6 +32,9 @@ public final class RuntimeKeys {
     /** The number of corrupt messages that consumers have skipped since the start. */
     public static final String CORRUPT_MESSAGES = "pharosCorruptMessages";
 
+    /** The number of pending timers that have a name; absent if there is none. */
+    public static final String NAMED_TIMERS = "pharosNamedTimers";
+
     /** Why the store rejects writes; absent if it accepts them. */
     public static final String STORE_PROBLEM = "pharosStoreProblem";
 

@@ -36,6 +36,7 @@ import io.pharos.protocol.extension.ListTimers;
 import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.migration.GetWayBack;
+import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.internal.timer.CancelTimer;
 import io.pharos.protocol.internal.timer.ListPendingTimers;
 import io.pharos.protocol.route.Permission;
@@ -174,6 +175,9 @@ public final class TimersFeature implements Feature {
         Map<String, String> entries = new HashMap<>(metrics.rates());
         entries.put("timerCongestNum", Long.toString(pending.size()));
         entries.put("timerReadBehind", Long.toString(TimeUnit.MILLISECONDS.toSeconds(latenessMillis())));
+        if (pending.namedSize() > 0) {
+            entries.put(RuntimeKeys.NAMED_TIMERS, Long.toString(pending.namedSize()));
+        }
         return entries;
     }
 
