@@ -66,11 +66,23 @@ class RetryPolicyTest {
     void valuesOfMqadminKeepTheirMeaningForApachesClients() {
         GroupConfig request = byMqadmin("\"retryMaxTimes\":3,\"groupRetryPolicy\":{\"type\":\"EXPONENTIAL\"}");
 
-        for (GroupConfig before : List.of(NEW, WITH_POLICY)) {
-            GroupConfig after = request.following(before);
-            assertThat(RetryPolicy.of(after)).isEqualTo(new RetryPolicy(3, false, null));
-            assertThat(after.others()).containsExactly(Map.entry("groupRetryPolicy", "{\"type\":\"EXPONENTIAL\"}"));
-        }
+        GroupConfig after = request.following(NEW);
+        assertThat(RetryPolicy.of(after)).isEqualTo(new RetryPolicy(3, false, null));
+        assertThat(after.others()).containsExactly(Map.entry("groupRetryPolicy", "{\"type\":\"EXPONENTIAL\"}"));
+        assertThat(RetryPolicy.of(request.following(WITH_POLICY)).backoff()).isNull();
+    }
+
+    @Test
+    void lowerLimitOfMqadminGivesApachesClientsNoMoreRetries() {
+        assertThat(RetryPolicy.of(byMqadmin("\"retryMaxTimes\":1").following(WITH_POLICY))
+                        .limitFor(16))
+                .isEqualTo(1);
+        assertThat(RetryPolicy.of(RetryPolicy.withLimit(WITH_POLICY, 1, false)
+                                .withAttributes(Map.of())
+                                .following(WITH_POLICY))
+                        .limitFor(16))
+                .as("a file that says so")
+                .isEqualTo(16);
     }
 
     @Test
