@@ -127,7 +127,7 @@ public final class Applications {
             operator.run("group create " + group + consumer.groupOptions()
                     + (fails
                             ? Subscription.policyOptions(
-                                    consumer.way(), !consumer.groupOptions().isEmpty())
+                                    consumer.way(), !consumer.groupOptions().isEmpty(), words.contains("levels"))
                             : ""));
             beginReading(group, fails);
         }

@@ -36,16 +36,13 @@ final class PharosApplications {
         client.attempt(client.beginSend(Names.ORDERS, null), sender);
     }
 
-    /** Every other message is due in one to four minutes. */
+    /** A third of the messages have a timer of one to four minutes, and a third a delay level of 5 s to a minute. */
     static void sendSomeTimed(Client client) {
-        client.sendWithoutKeys(
-                Names.SCRATCH,
-                2,
-                sender(
-                        client,
-                        send -> send.id % 2 == 0
-                                ? message(send)
-                                : message(send).withDelay(Duration.ofSeconds(60 + send.id % 180))));
+        client.sendWithoutKeys(Names.SCRATCH, 2, sender(client, send -> switch (send.id % 3) {
+            case 0 -> message(send).withDelay(Duration.ofSeconds(60 + send.id % 180));
+            case 1 -> message(send).withDelayLevel(2 + send.id % 4);
+            default -> message(send);
+        }));
     }
 
     /** Sends one message for each of many keys, and returns when all have ended. */

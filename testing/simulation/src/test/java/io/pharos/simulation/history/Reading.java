@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -18,7 +19,7 @@ public final class Reading extends Period {
     public final boolean isReplay;
 
     /** When each message was first processed with success, in that order. */
-    public final Map<Send, Double> processed = new LinkedHashMap<>();
+    public final SequencedMap<Send, Double> processed = new LinkedHashMap<>();
 
     /** All calls of its listeners. */
     public final Map<Send, List<Delivery>> deliveries = new LinkedHashMap<>();

@@ -14,8 +14,11 @@ public record Subscription(String group, String topic, Way way, boolean isOrdere
 
     public static final int INVISIBLE_SECONDS = 30;
 
-    /** The options of a group that fails. Retries that hold up a whole queue come sooner. */
-    public static String policyOptions(Way way, boolean isOrdered) {
+    /** The options of a group that fails. Retries that hold up a whole queue come sooner. The default delay levels are longer than any of these. */
+    public static String policyOptions(Way way, boolean isOrdered, boolean usesLevels) {
+        if (usesLevels && !isOrdered) {
+            return " --max-retries " + MAX_RETRIES;
+        }
         return " --max-retries %d --backoff %ds,%ds"
                 .formatted(MAX_RETRIES, backoffSeconds(way, isOrdered, 1), backoffSeconds(way, isOrdered, 2));
     }

@@ -10,8 +10,6 @@ import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
 import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.scenario.Step.Verb;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -116,12 +114,13 @@ public final class DelayRule {
     /** Whether a group had yet to catch up after its start, and worked without a pause until it reached a message. */
     private static boolean isBusyWithBacklog(Reading reading, Send send) {
         double last = reading.firstDeliveredAt(send);
-        List<Map.Entry<Send, Double>> done = new ArrayList<>(reading.processed.entrySet());
-        Collections.reverse(done);
         boolean hadBacklog = false;
-        for (Map.Entry<Send, Double> each : done) {
+        for (Map.Entry<Send, Double> each : reading.processed.reversed().entrySet()) {
+            if (each.getValue() <= last - PAUSE_SECONDS) {
+                break;
+            }
             boolean isLate = each.getKey().end() < each.getValue() - PAUSE_SECONDS;
-            if (isLate && each.getValue() < last && each.getValue() > last - PAUSE_SECONDS) {
+            if (isLate && each.getValue() < last) {
                 last = each.getValue();
                 hadBacklog = true;
             }

@@ -2,7 +2,7 @@ package io.pharos.simulation.scenario;
 
 import java.util.List;
 
-/** One broker group that crashes again and again, under transactions and failing consumers of each kind. */
+/** One broker group that crashes again and again, under transactions, delayed messages and failing consumers of each kind. */
 final class CrashScenario {
     private final Script script;
     private final Crashes crashes;
@@ -37,7 +37,8 @@ final class CrashScenario {
                 script.oneOf(List.of("plain", "plain", "apache-plain")),
                 script.oneOf(List.of("popping", "popping", "keys", "keys", "http")),
                 hasSlowDisks || script.chance(25) ? "orderly" : "fifo");
-        groups.forEach(group -> script.add("start %s failing", group));
+        groups.forEach(group -> script.add("start %s failing %s", group, script.chance(50) ? "levels" : ""));
+        script.add("start scratch");
         script.add("start keyed");
         script.add("start %s", script.oneOf(List.of("transactions", "transactions", "apache-transactions")));
         script.pause(10, 20);

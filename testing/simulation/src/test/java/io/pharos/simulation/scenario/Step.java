@@ -32,9 +32,9 @@ public record Step(Verb verb, List<String> arguments) {
         /** {@code limit command|delay SECONDS}: no command may take longer, or no message may wait longer for a consumer. */
         LIMIT,
         /**
-         * {@code start CLIENT [shared|failing]}. A client such as {@code go-keyed-2} is another instance of {@code go-keyed}. A
+         * {@code start CLIENT [shared|failing [levels]]}. A client such as {@code go-keyed-2} is another instance of {@code go-keyed}. A
          * producer has keys of its own, or with {@code shared} takes turns on those of the first. If a group's first consumer
-         * is {@code failing}, its listeners fail and hang on some messages.
+         * is {@code failing}, its listeners fail and hang on some messages. With {@code levels}, a group without order has no backoff of its own.
          */
         START,
         /** {@code stop CLIENT}. */
