@@ -55,14 +55,20 @@ class ReleasedTestsTest {
     @ParameterizedTest
     @CsvSource({"client, client", "spring-boot-starter, spring"})
     void testsThatWereEditedSinceTheLastReleasePassAsReleased(String module, String subpackage) throws Exception {
-        run(PreviousBuild.RELEASE_1_3_0, module, subpackage);
+        run(PreviousBuild.LAST_RELEASE, module, subpackage);
     }
 
     @Tag(Tags.SOAK)
     @ParameterizedTest
-    @CsvSource({"client, client", "spring-boot-starter, spring"})
-    void testsThatWereEditedSinceTheReleaseBeforePassAsReleased(String module, String subpackage) throws Exception {
-        run(PreviousBuild.RELEASE_1_2_0, module, subpackage);
+    @CsvSource({
+        "RELEASE_1_3_0, client, client",
+        "RELEASE_1_3_0, spring-boot-starter, spring",
+        "RELEASE_1_2_0, client, client",
+        "RELEASE_1_2_0, spring-boot-starter, spring"
+    })
+    void testsThatWereEditedSinceAnEarlierReleasePassAsReleased(PreviousBuild release, String module, String subpackage)
+            throws Exception {
+        run(release, module, subpackage);
     }
 
     private void run(PreviousBuild release, String module, String subpackage) throws Exception {

@@ -17,6 +17,7 @@ import io.pharos.protocol.message.MessageRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -43,6 +44,7 @@ final class MixedLoad implements AutoCloseable {
     private final AtomicLong longestNanos = new AtomicLong();
     private final Map<String, Integer> orderedKeys = new HashMap<>();
     private final Map<String, Long> lastUnordered = new HashMap<>();
+    private final Set<String> moved = new HashSet<>();
     private Runnable collect = () -> {};
     private Supplier<List<Receiver.Consumed>> consumedInOrder = List::of;
     private Consumer<String> apacheNameServers = addresses -> {};
@@ -139,6 +141,11 @@ final class MixedLoad implements AutoCloseable {
         lastUnordered.put("grpc-ordered", loads.get("grpc-ordered").acknowledged());
     }
 
+    /** The keys of this topic must change their queues, and still be consumed in order. */
+    void expectMovedKeys(String topic) {
+        moved.add(topic);
+    }
+
     /** Sends message 0 until it is stored, because a new topic reaches the name servers after its creation. */
     private static void awaitRoute(Sender sender, String topic) {
         Inspector.eventually("a route for " + topic).until(() -> {
@@ -226,6 +233,10 @@ final class MixedLoad implements AutoCloseable {
                     numbers.computeIfAbsent(number % keys, key -> new LinkedHashSet<>())
                             .add(number);
                 }
+            }
+            if (moved.contains(topic)) {
+                assertThat(queues.values()).as(topic).hasSize(keys).anyMatch(used -> used.size() > 1);
+                return;
             }
             assertThat(queues.values())
                     .as(topic)

@@ -15,6 +15,7 @@ import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
+import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.CommandHook;
@@ -40,9 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Upgrades a loaded and secured cluster of the last release, with two groups. A soak run adds a standby region, goes back, and
- * upgrades again. No server runs as root. {@code -Darchive=DIRECTORY} names an unpacked archive to use in place of this build, and
- * {@code -Dfrom=RELEASE_1_2_0} an older release to start from.
+ * Upgrades a loaded and secured cluster of the last release, with two groups. A soak run adds a standby region, upgrades in the
+ * middle of a move of keys, goes back, and upgrades again. No server runs as root. {@code -Darchive=DIRECTORY} names an unpacked archive to
+ * use in place of this build, and {@code -Dfrom=RELEASE_1_2_0} an older release to start from.
  */
 @Tag(Tags.CLUSTER)
 @Tag(Tags.SCALED)
@@ -51,6 +52,7 @@ class ReleaseUpgradeTest {
     private static final List<String> GROUPS = List.of("broker-a", "broker-b");
     private static final PreviousBuild FROM = PreviousBuild.valueOf(System.getProperty("from", "LAST_RELEASE"));
     private static final List<String> WITH_SLOTS = List.of("ours-ordered", "apache-ordered");
+    private static final List<String> MOVING = List.of("apache-ordered", "grpc-ordered");
     private static final String SECRET = "a-secret";
     private static final List<String> SECURED = List.of(
             "authenticationEnabled=true",
@@ -72,6 +74,9 @@ class ReleaseUpgradeTest {
             Stream.concat(east.stream(), west.stream()).collect(Collectors.joining(";"));
     private final Map<String, Server> servers = new HashMap<>();
     private final List<String> grpcEndpoints = new ArrayList<>();
+    /** The addresses of the first broker group in the active region. */
+    private final List<String> firstGroup = new ArrayList<>();
+
     private final Inspector inspector = new Inspector(nameServers, new Credential("admin", SECRET));
 
     @AfterEach
@@ -118,15 +123,24 @@ class ReleaseUpgradeTest {
                 }
                 assertSlotsAndCatalog();
             }
+            boolean movesKeys = Soak.isRunning() && FROM == PreviousBuild.LAST_RELEASE;
             for (String build : Soak.isRunning() ? List.of(next, previous, next) : List.of(next)) {
                 List<String> restarted = new ArrayList<>();
                 CommandHook hook = new CommandHook(directory);
                 ChildJvm restart = launch(build, "restart --wait 3m --exec " + hook.command());
+                KeyMove move = movesKeys ? new KeyMove(previous, load) : null;
                 hook.serve(() -> !restart.isAlive(), (role, address) -> {
                     servers.get(address).switchTo(build);
                     restarted.add(address);
+                    if (move != null && firstGroup.contains(address)) {
+                        move.replicaUpgraded();
+                    }
                 });
                 ClusterRestartTest.finish(restart);
+                if (move != null) {
+                    move.finish(build);
+                    movesKeys = false;
+                }
                 assertThat(restarted).containsExactlyInAnyOrderElementsOf(servers.keySet());
                 assertThat(run(build, "cluster").contains(System.getProperty("pharos.version") + "+"))
                         .isEqualTo(build.equals(next));
@@ -148,6 +162,53 @@ class ReleaseUpgradeTest {
                                     .toList(),
                             masters -> masters.size() == GROUPS.size()));
             LOG.info("all messages delivered in order sends=[{}]", load.sends());
+        }
+    }
+
+    /** The earlier release begins it just before the first group's master hands over. The ordered group lags until the upgrade ends. */
+    private final class KeyMove {
+        private final String earlierBuild;
+        private final MixedLoad load;
+        private final List<ChildJvm> commands = new ArrayList<>();
+        private int upgraded;
+        private boolean hasSpannedHandover;
+
+        KeyMove(String earlierBuild, MixedLoad load) {
+            this.earlierBuild = earlierBuild;
+            this.load = load;
+        }
+
+        void replicaUpgraded() throws IOException {
+            if (++upgraded == firstGroup.size()) {
+                hasSpannedHandover = isMoving();
+            } else if (upgraded == firstGroup.size() - 1) {
+                run(earlierBuild, "group pause reader --yes");
+                for (String topic : MOVING) {
+                    load.expectMovedKeys(topic);
+                    commands.add(launch(earlierBuild, resize(topic)));
+                }
+                Inspector.eventually("the move").until(this::isMoving);
+            }
+        }
+
+        private static String resize(String topic) {
+            return "topic update " + topic + " --queues 11 --yes";
+        }
+
+        private boolean isMoving() {
+            return Roster.read(inspector.client).brokers().stream()
+                    .flatMap(broker -> broker.read(new GetSlots(MOVING.get(0)), GetSlots::decodeStatus).stream())
+                    .anyMatch(status -> status.phase() != GetSlots.Phase.SETTLED);
+        }
+
+        /** The handover may have interrupted a command, so the operator repeats them. */
+        void finish(String build) throws IOException {
+            assertThat(hasSpannedHandover).as("keys moved during the handover").isTrue();
+            Inspector.eventually("the commands").until(() -> commands.stream().noneMatch(ChildJvm::isAlive));
+            for (String topic : MOVING) {
+                run(build, resize(topic));
+            }
+            run(build, "group resume reader");
         }
     }
 
@@ -202,6 +263,9 @@ class ReleaseUpgradeTest {
         }
         for (String group : GROUPS) {
             for (String address : addresses().subList(0, replicas)) {
+                if (region.equals("east") && group.equals(GROUPS.get(0))) {
+                    firstGroup.add(address);
+                }
                 int grpcPort = TestPorts.reserve();
                 grpcEndpoints.add(address.split(":", -1)[0] + ":" + grpcPort);
                 start(
