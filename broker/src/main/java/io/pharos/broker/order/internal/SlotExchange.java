@@ -76,8 +76,9 @@ public final class SlotExchange {
                     .distinct()
                     .filter(round::isDown)
                     .collect(Collectors.toMap(broker -> broker, broker -> downSinceNanos.getOrDefault(broker, now)));
-            return downSinceNanos.keySet().stream()
-                    .filter(broker -> now - downSinceNanos.get(broker) > RESTART_TIME.toNanos())
+            return downSinceNanos.entrySet().stream()
+                    .filter(down -> now - down.getValue() > RESTART_TIME.toNanos())
+                    .map(Map.Entry::getKey)
                     .collect(Collectors.toSet());
         }
     }
