@@ -43,7 +43,21 @@ final class Lag {
                 && !send.client.equals(Applications.SAMPLE)
                 && reading.runsThroughout(send.end(), due)
                 && !isInNewQueue(reading, send)
-                && caughtUpAt(reading, lastDisturbance(reading, due)) <= send.end();
+                && caughtUpAt(reading, lastDisturbance(reading, due)) <= send.end()
+                && !followsMoveFromNewQueue(reading, send);
+    }
+
+    /** Keys that move twice in a short time leave messages in a queue that the consumer has yet to find. */
+    private boolean followsMoveFromNewQueue(Reading reading, Send send) {
+        return history.sends.stream()
+                .filter(other -> other.isAcknowledged() && other.topic.equals(send.topic))
+                .filter(other -> other.end() < send.end() && reading.processedAt(other) > send.end())
+                .filter(other -> isInNewQueue(reading, other))
+                .anyMatch(other -> hadMove(other.end(), send.end()));
+    }
+
+    private boolean hadMove(double from, double to) {
+        return history.commands.stream().anyMatch(each -> changes.mayMoveKeys(each) && each.overlaps(from, to));
     }
 
     /** Whether a consumer may not have found a queue yet. A drain takes away those that it knew. */
