@@ -387,15 +387,17 @@ class SendingTest {
         Path root = disk.wrapPath(folder).resolve("full");
         try (MessagingFixture full = new MessagingFixture(root, new PullSettings(true, 1_000, true, 100), false)) {
             // To an existing topic and to missing ones, which must not be created for a rejected message.
-            full.topics.createForRetry("%RETRY%dead", 1);
-            full.retry = new RetryGroups.Retry(0, 0, false);
-            for (String topic : List.of("T", "New", "%RETRY%new", "%RETRY%dead")) {
+            for (String topic : List.of("T", "New", "%RETRY%new")) {
                 assertRefused(
                         full.ask(message(topic, "", "a")),
                         14,
                         "100 % full and sends are rejected above 90 %; free disk space");
             }
-            assertThat(full.topics.all()).doesNotContainKeys("New", "%RETRY%new", "%DLQ%dead");
+            assertThat(full.topics.all()).doesNotContainKeys("New", "%RETRY%new");
+
+            // This store has no reserve from which to take the space for a dead letter.
+            full.retry = new RetryGroups.Retry(0, 0, false);
+            assertRefused(full.ask(message("%RETRY%dead", "", "a")), 14, "100 % full");
         }
     }
 

@@ -4,7 +4,6 @@ import io.pharos.protocol.internal.backoff.ApacheBackoff;
 import io.pharos.protocol.internal.backoff.RetryBackoff;
 import io.pharos.protocol.internal.retry.RetryPolicy;
 import java.util.Map;
-import java.util.Objects;
 
 /** Keeps the members and the attribute that store a group's retry policy consistent when the group changes. */
 final class GroupRetries {
@@ -18,10 +17,10 @@ final class GroupRetries {
     static void reconcile(
             GroupConfig before, int maxRetries, Map<String, String> attributes, Map<String, String> others) {
         // A request of mqadmin lacks the member. If that ended the limit, a lower number would give more retries.
-        if (new RetryPolicy(maxRetries, true, null).hasLimit()
-                && RetryPolicy.of(before).limitsApacheClients()
-                && Objects.equals(
-                        others.get(RetryPolicy.LIMIT_MEMBER), before.others().get(RetryPolicy.LIMIT_MEMBER))) {
+        String earlier = Integer.toString(before.retryMaxTimes());
+        if (earlier.equals(before.others().get(RetryPolicy.LIMIT_MEMBER))
+                && earlier.equals(others.get(RetryPolicy.LIMIT_MEMBER))
+                && maxRetries != RetryPolicy.DEFAULT_RETRIES) {
             others.put(RetryPolicy.LIMIT_MEMBER, Integer.toString(maxRetries));
         }
         if (maxRetries < 0 || !Integer.toString(maxRetries).equals(others.get(RetryPolicy.LIMIT_MEMBER))) {
