@@ -202,7 +202,7 @@ public final class DelayRule {
                                         .count()
                                 // Each such wait lasts for one invisible time at most.
                                 * Subscription.INVISIBLE_SECONDS
-                        >= to - from;
+                        >= Math.round(to - from);
     }
 
     /** No group waits on account of the producers that follow routes, unless their keys have gathered. */
