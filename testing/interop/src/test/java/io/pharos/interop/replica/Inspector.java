@@ -132,10 +132,14 @@ final class Inspector implements AutoCloseable {
 
     /** All retained messages of a topic on one replica. */
     List<MessageRecord> records(String address, String topic) {
+        return records(address, topic, QUEUES);
+    }
+
+    List<MessageRecord> records(String address, String topic, int queues) {
         BrokerClient broker = broker(address);
         List<MessageRecord> records = new ArrayList<>();
-        List<QueueRange> ranges = broker.ranges(topic, QUEUES);
-        for (int queue = 0; queue < QUEUES; queue++) {
+        List<QueueRange> ranges = broker.ranges(topic, queues);
+        for (int queue = 0; queue < queues; queue++) {
             QueueRange range = ranges.get(queue);
             QueueCursor cursor = new QueueCursor(broker, topic, queue, range.min(), range.max());
             while (cursor.hasNext()) {

@@ -17,7 +17,6 @@ import io.pharos.protocol.message.MessageRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -44,7 +43,7 @@ final class MixedLoad implements AutoCloseable {
     private final AtomicLong longestNanos = new AtomicLong();
     private final Map<String, Integer> orderedKeys = new HashMap<>();
     private final Map<String, Long> lastUnordered = new HashMap<>();
-    private final Set<String> moved = new HashSet<>();
+    private final Map<String, Integer> resized = new HashMap<>();
     private Runnable collect = () -> {};
     private Supplier<List<Receiver.Consumed>> consumedInOrder = List::of;
     private Consumer<String> apacheNameServers = addresses -> {};
@@ -142,8 +141,8 @@ final class MixedLoad implements AutoCloseable {
     }
 
     /** The keys of this topic must change their queues, and still be consumed in order. */
-    void expectMovedKeys(String topic) {
-        moved.add(topic);
+    void expectMovedKeys(String topic, int queues) {
+        resized.put(topic, queues);
     }
 
     /** Sends message 0 until it is stored, because a new topic reaches the name servers after its creation. */
@@ -220,8 +219,9 @@ final class MixedLoad implements AutoCloseable {
                     .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
             Map<Long, Map<String, LongSummaryStatistics>> queues = new HashMap<>();
             Map<Long, Set<Long>> numbers = new HashMap<>();
+            int queueCount = resized.getOrDefault(topic, Inspector.QUEUES);
             for (String broker : brokers) {
-                for (MessageRecord record : inspector.records(broker, topic)) {
+                for (MessageRecord record : inspector.records(broker, topic, queueCount)) {
                     long number = Long.parseLong(
                             UTF_8.decode(record.body()).toString().strip());
                     if (number <= lastUnordered.getOrDefault(topic, -1L)) {
@@ -234,7 +234,7 @@ final class MixedLoad implements AutoCloseable {
                             .add(number);
                 }
             }
-            if (moved.contains(topic)) {
+            if (resized.containsKey(topic)) {
                 assertThat(queues.values()).as(topic).hasSize(keys).anyMatch(used -> used.size() > 1);
                 return;
             }

@@ -167,6 +167,8 @@ class ReleaseUpgradeTest {
 
     /** The earlier release begins it just before the first group's master hands over. The ordered group lags until the upgrade ends. */
     private final class KeyMove {
+        private static final int QUEUES = 11;
+
         private final String earlierBuild;
         private final MixedLoad load;
         private final List<ChildJvm> commands = new ArrayList<>();
@@ -182,9 +184,9 @@ class ReleaseUpgradeTest {
             if (++upgraded == firstGroup.size()) {
                 hasSpannedHandover = isMoving();
             } else if (upgraded == firstGroup.size() - 1) {
-                run(earlierBuild, "group pause reader --yes");
+                run(earlierBuild, "group pause apache");
                 for (String topic : MOVING) {
-                    load.expectMovedKeys(topic);
+                    load.expectMovedKeys(topic, QUEUES);
                     commands.add(launch(earlierBuild, resize(topic)));
                 }
                 Inspector.eventually("the move").until(this::isMoving);
@@ -192,7 +194,7 @@ class ReleaseUpgradeTest {
         }
 
         private static String resize(String topic) {
-            return "topic update " + topic + " --queues 11 --yes";
+            return "topic update " + topic + " --queues " + QUEUES + " --yes";
         }
 
         private boolean isMoving() {
@@ -208,7 +210,7 @@ class ReleaseUpgradeTest {
             for (String topic : MOVING) {
                 run(build, resize(topic));
             }
-            run(build, "group resume reader");
+            run(build, "group resume apache");
         }
     }
 
