@@ -134,7 +134,9 @@ final class RetryCopies {
         StringBuilder text = new StringBuilder(failure.toString());
         Throwable cause = failure.getCause();
         for (int depth = 0; cause != null && depth < MAX_NESTED_CAUSES; depth++, cause = cause.getCause()) {
-            if (cause.getMessage() == null || text.indexOf(cause.getMessage()) < 0) {
+            boolean isNew = cause.getMessage() == null || text.indexOf(cause.getMessage()) < 0;
+            // A requested delay explains nothing, and would give each failure a cause of its own.
+            if (isNew && !(cause instanceof RetryAfterException)) {
                 text.append("; caused by ").append(cause);
             }
         }

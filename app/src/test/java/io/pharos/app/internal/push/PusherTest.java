@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -231,6 +232,24 @@ class PusherTest {
                         .map(request -> request.headers().getFirst("webhook-id"))
                         .distinct())
                 .hasSize(2);
+    }
+
+    @Test
+    void retryAfterIsNoPartOfTheCause() throws IOException {
+        run("topic create Delayed");
+        run("group create delayed --max-retries 0");
+        AtomicInteger seconds = new AtomicInteger();
+        Receiver receiver = receiver(0, request -> {
+            request.exchange().getResponseHeaders().add("Retry-After", Integer.toString(seconds.incrementAndGet()));
+            return 409;
+        });
+        send("Delayed", "busy", 2);
+
+        pusher.run(List.of(target("delayed", "Delayed", receiver.url(), 1, 0)));
+
+        await().untilAsserted(() -> assertThat(Cli.run(cluster.namesrvAddr(), "dlq list delayed --by-cause")
+                        .out())
+                .containsPattern("(?m)^ *2 .*HTTP 409$"));
     }
 
     @Test
