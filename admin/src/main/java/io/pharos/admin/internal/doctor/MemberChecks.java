@@ -9,6 +9,7 @@ import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -25,6 +27,8 @@ import java.util.stream.Stream;
 final class MemberChecks {
     private static final int MAX_FINDINGS = 20;
     private static final int MAX_BROKERS = 5;
+    private static final String RETRIES = "retries";
+    private static final String LIMITS_APACHE = "limitsApacheClients";
 
     private MemberChecks() {}
 
@@ -58,7 +62,11 @@ final class MemberChecks {
                                                         "run 'pharos broker remove " + group
                                                                 + "'; name servers with the setting peers learn such a change by themselves"))));
         findings.addAll(drift(client, brokers, "topic", MemberChecks::topicsOf));
-        findings.addAll(drift(client, brokers, "group", MemberChecks::groupsOf));
+        boolean areAllPharos = !client.gather(
+                        brokers, broker -> broker.runtime().supportsDrain())
+                .value()
+                .containsValue(false);
+        findings.addAll(drift(client, brokers, "group", broker -> groupsOf(broker, areAllPharos)));
         return findings;
     }
 
@@ -89,16 +97,20 @@ final class MemberChecks {
         return topics;
     }
 
-    private static Map<String, Map<String, String>> groupsOf(BrokerClient broker) {
+    /** Apache RocketMQ does not store to which clients a retry limit applies, so no command could align that there. */
+    private static Map<String, Map<String, String>> groupsOf(BrokerClient broker, boolean areAllPharos) {
         Map<String, Map<String, String>> groups = new TreeMap<>();
-        SharedTables.groupsOf(broker).forEach((name, group) -> groups.put(name, settingsOf(group)));
+        SharedTables.groupsOf(broker).forEach((name, group) -> groups.put(name, settingsOf(group, areAllPharos)));
         return groups;
     }
 
-    private static Map<String, String> settingsOf(GroupConfig group) {
+    private static Map<String, String> settingsOf(GroupConfig group, boolean areAllPharos) {
         Map<String, String> settings = new TreeMap<>(group.attributes());
-        settings.put("retries", Integer.toString(group.retryMaxTimes()));
+        settings.put(RETRIES, Integer.toString(group.retryMaxTimes()));
         settings.put("ordered", Boolean.toString(group.consumeMessageOrderly()));
+        if (areAllPharos && RetryPolicy.of(group).limitsApacheClients()) {
+            settings.put(LIMITS_APACHE, "true");
+        }
         return settings;
     }
 
@@ -134,6 +146,7 @@ final class MemberChecks {
     /** Proposes the settings that most groups have. An attribute cannot be removed, so one that any group has is set on all. */
     private static String remedy(String type, String name, Map<String, Map<String, String>> byBroker) {
         StringBuilder command = new StringBuilder("pharos " + type + " update " + name);
+        Set<String> differing = Differences.of(byBroker).keySet();
         byBroker.values().stream()
                 .flatMap(settings -> settings.keySet().stream())
                 .distinct()
@@ -144,12 +157,15 @@ final class MemberChecks {
                             .toList();
                     String value = Collections.max(
                             values, Comparator.comparingInt(each -> Collections.frequency(values, each)));
-                    if (Collections.frequency(values, value) < byBroker.size()) {
+                    // Setting a retry limit applies it to Apache RocketMQ's clients too.
+                    boolean differs =
+                            differing.contains(key) || (key.equals(RETRIES) && differing.contains(LIMITS_APACHE));
+                    if (differs && !key.equals(LIMITS_APACHE)) {
                         command.append(
                                 switch (key) {
                                     case "permission" -> " --permission " + value;
                                     case "ordered" -> value.equals("true") ? " --ordered" : " --no-ordered";
-                                    case "retries" -> " --max-retries " + value;
+                                    case RETRIES -> " --max-retries " + value;
                                     default -> " --attribute " + key + "=" + value;
                                 });
                     }

@@ -18,10 +18,12 @@ import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.base.Clock;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
+import io.pharos.protocol.internal.retry.RetryPolicy;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testcluster.Directories;
 import io.pharos.testkit.TestPorts;
@@ -116,6 +118,10 @@ class RemediesTest {
                                 .isEqualTo(720)),
                 new Row("[drift] orders", "topic update", () -> ok("topic update orders --permission r -b b")),
                 new Row("[drift] billing", "group update", () -> ok("group update billing --max-retries 9 -b b")),
+                new Row("limitsApacheClients is not set on b and true on a", "group update", () -> {
+                    GroupConfig billing = broker("b").groups().get("billing");
+                    broker("b").putGroup(RetryPolicy.withLimit(billing, billing.retryMaxTimes(), false));
+                }),
                 new Row(
                         "[quotas_differ] b",
                         "broker copy-metadata",
