@@ -784,6 +784,23 @@ class KeyMovesTest {
         });
     }
 
+    @Test
+    void onlyAGroupWithABacklogWaitsForABrokerOnWhichTheTopicIsClosed() throws Exception {
+        moveOneKey();
+        cluster.ok("group create late --attribute key.max.inflight=1");
+        await().until(() ->
+                popAtB("late") == 0 && cluster.run("group describe late").out().contains("moved keys"));
+
+        BrokerClient old = brokers.get("broker-a");
+        old.putTopic(old.topics().get("orders").withPermission(0));
+
+        await().until(() -> popAtB("late") == 1);
+        await().until(() -> {
+            assertThat(popAtB("billing")).isZero();
+            return cluster.run("group describe billing").out().contains("moved keys in queue 0 on broker-a");
+        });
+    }
+
     /** A further group's wait shows that broker-b has asked broker-a since this call. */
     private void awaitExchangeWithBrokerA() {
         cluster.ok("group create probe --attribute key.max.inflight=1");

@@ -13,6 +13,7 @@ import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.priority.Priorities;
 import io.pharos.protocol.route.Names;
+import io.pharos.protocol.route.Permission;
 import io.pharos.protocol.route.TopicConfig;
 import java.io.IOException;
 import java.util.HashSet;
@@ -173,6 +174,12 @@ public record OrderedReaders(
         boolean locksQueues = queues.locksQueues(group);
         if (config != null && locksQueues) {
             rows.tailMap(config.readQueues()).replaceAll((id, hidden) -> List.of());
+        }
+        // Nor can one start in a topic that an operator has closed here.
+        if (config != null
+                && (config.permission() & (Permission.READ | Permission.WRITE)) == 0
+                && lanes.stream().allMatch(reader -> offsets.of(reader, topic).isEmpty())) {
+            rows.replaceAll((id, closed) -> List.of());
         }
         boolean mayPoll = !locksQueues && Stream.ofNullable(groups.find(group)).anyMatch(queues::asksForOrder);
         return IntStream.range(0, rows.isEmpty() ? 0 : rows.lastKey() + 1)
