@@ -2,7 +2,7 @@ package io.pharos.simulation.rule;
 
 import io.pharos.simulation.history.Command;
 import io.pharos.simulation.history.History;
-import io.pharos.simulation.history.Outage;
+import io.pharos.simulation.history.Period;
 import io.pharos.simulation.history.Send;
 import io.pharos.simulation.scenario.Names;
 import java.util.Comparator;
@@ -102,12 +102,14 @@ public final class Changes {
         return gatherers.stream().filter(command -> command.start() <= to && endOfGathering(command) >= from);
     }
 
-    /** An outage holds the steps up. */
+    /** An outage holds the steps up, and a further change gives them another target. */
     double endOfGathering(Command command) {
         double end = command.end() + GATHERING_SECONDS;
-        for (Outage outage : history.outages) {
-            if (outage.overlaps(command.start(), end)) {
-                end = Math.max(end, outage.end() + GATHERING_SECONDS);
+        for (Period later : Stream.<Period>concat(history.outages.stream(), history.commands("mqadmin"))
+                .sorted(Comparator.comparingDouble(Period::start))
+                .toList()) {
+            if (later.overlaps(command.start(), end)) {
+                end = Math.max(end, later.end() + GATHERING_SECONDS);
             }
         }
         return end;
