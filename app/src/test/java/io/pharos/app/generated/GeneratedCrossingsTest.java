@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Crosses the kinds of group with the kinds of waiting message and with an operator's steps, on two broker groups. */
+@Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class GeneratedCrossingsTest {
     @Test
