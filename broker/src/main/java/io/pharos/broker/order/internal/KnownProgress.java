@@ -34,6 +34,14 @@ record KnownProgress(String topic, String group, List<Report> reports, List<Stuc
         boolean hasFinished(StuckKey key) {
             return stageOf(key.queueId()) >= key.stage() && ownKeys.stream().noneMatch(key::isSameAs);
         }
+
+        /** A consumer that pulls stops at the first move that holds a key, so it could never reach the stage that releases it. */
+        StuckKey withoutFinishedMoves(StuckKey key) {
+            long finished = (stageOf(key.queueId()) - 1) / 2;
+            return finished <= key.version() || ownKeys.stream().anyMatch(key::isSameAs)
+                    ? key
+                    : new StuckKey(key.broker(), key.queueId(), key.hash(), finished, key.stage());
+        }
     }
 
     static KnownProgress none(String topic, String group) {
@@ -50,6 +58,9 @@ record KnownProgress(String topic, String group, List<Report> reports, List<Stuc
         Stream.concat(reports.stream(), fresh.stream()).forEach(report -> latest.put(report.broker, report));
         Map<StuckKey, StuckKey> keys = new LinkedHashMap<>();
         Stream.concat(stuck.stream(), named)
+                .map(key -> Optional.ofNullable(latest.get(key.broker()))
+                        .map(report -> report.withoutFinishedMoves(key))
+                        .orElse(key))
                 .forEach(key ->
                         keys.merge(key.at(0), key, BinaryOperator.maxBy(Comparator.comparingLong(StuckKey::stage))));
         keys.values()

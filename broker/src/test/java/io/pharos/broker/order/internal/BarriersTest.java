@@ -107,6 +107,30 @@ class BarriersTest {
     }
 
     @Test
+    void stuckKeyIsHeldOnlyFromTheFirstMoveBeforeWhichItsQueueIsUnfinished() {
+        Slots back = Slots.of(Map.of("a", 1, "b", 1), true).after(MOVE.to(), 3);
+        Slots again = Slots.of(Map.of("b", 1), true).after(back, 4);
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
+        apply(Cut.of(new SlotMove(MOVE.to(), back, false, List.of()), "b", List.of(15L))
+                .opened(List.of(15L)));
+        apply(Cut.of(new SlotMove(back, again, false, List.of()), "b", List.of(20L))
+                .opened(List.of(20L)));
+        Barriers barriers = new Barriers(table, "b", clockAtMove());
+        long all = 2 * again.version() + 1;
+        report(barriers, Map.of("a", List.of(all)), new StuckKey("a", 0, 77, 0, all));
+
+        report(barriers, Map.of("a", List.of(FINISHED)));
+        assertThat(barriers.limitInQueueOrder(QUEUE, 0, 30))
+                .as("while late messages are left")
+                .isEqualTo(10);
+
+        assertThat(report(barriers, Map.of("a", List.of(2 * back.version() + 1))))
+                .isTrue();
+        assertThat(barriers.limitInQueueOrder(QUEUE, 0, 30)).isEqualTo(20);
+        assertThat(barriers.heldKeys("orders", "billing").contains(77, 0, 20)).isTrue();
+    }
+
+    @Test
     void readerThatHasPassedTheRecordedEndStillWaits() {
         Barriers barriers = new Barriers(table, "b", clockAtMove());
         Cut cut = Cut.of(MOVE, "b", List.of(10L));
