@@ -11,6 +11,7 @@ import io.pharos.app.generated.step.GroupSteps.Reset;
 import io.pharos.app.generated.step.GroupSteps.SetOffset;
 import io.pharos.app.generated.step.GroupSteps.SetRetryPolicy;
 import io.pharos.app.generated.step.KeySteps;
+import io.pharos.app.generated.step.KeySteps.SetKeyLimit;
 import io.pharos.app.generated.step.LaneSteps;
 import io.pharos.app.generated.step.LiteSteps;
 import io.pharos.app.generated.step.MachineSteps;
@@ -78,6 +79,14 @@ final class FoundPrograms {
                             new PullSteps.PullRetries(GROUP),
                             new Advance(1),
                             new PullSteps.PullRetries(GROUP))),
+            single(
+                    "a commit in another queue ends the runs of a topic",
+                    new SetKeyLimit(GROUP, 1, 3),
+                    new SendSingly(new QueueRef(TOPIC, "a", 0), 3),
+                    new Pop(GROUP, QUEUE, true, 100, false),
+                    SEND,
+                    PULL,
+                    new Pop(GROUP, QUEUE, false, 100, false)),
             single(
                     "a late recall over gRPC is no server error",
                     new UseClient(Clients.Kind.GRPC),

@@ -234,6 +234,9 @@ public final class Group {
     public void committed(Queue queue, long offset, boolean taken, long now) {
         Rule.COMMIT.check(taken || positions.containsKey(queue), () -> "the first commit was not taken");
         positionOrFirst(queue, now).committed(offset, taken);
+        if (taken) {
+            mayHaveForgottenRuns();
+        }
     }
 
     public void reset(Queue queue, long offset, long now) {
