@@ -192,8 +192,11 @@ public final class Group {
             Rule.START.check(
                     start >= starts.from(topic, queue, now) && start <= starts.to(queue),
                     () -> "the start in " + queue.ref() + ": " + offset);
-        } else {
+        } else if (offset >= queue.first() || !positions.containsKey(queue)) {
             Rule.START.expect("the start in " + queue.ref(), start, offset(queue));
+        } else {
+            // The receipts of deleted messages keep the offset back. The pull skips what was finished after them.
+            Rule.START.expect("the start in " + queue.ref(), position(queue).nextUnfinished(start), offset(queue));
         }
     }
 

@@ -45,7 +45,8 @@ public final class Member {
     /** The consumer takes a queue over at its group's offset. */
     public void takeOver(Queue queue, long offset) {
         startAt(queue.ref(), offset);
-        if (group.position(queue) != null && group.position(queue).hasLeases()) {
+        Position position = group.position(queue);
+        if (position != null && (position.hasLeases() || position.offset() > queue.retained(offset))) {
             afterPops.add(queue.ref());
         }
     }
@@ -105,7 +106,7 @@ public final class Member {
     /** Checks the commit of a consumer's place. */
     public void committed(Queue queue, boolean taken, long now) {
         long offset = cursors.get(queue.ref()).next();
-        if (continuesPops(queue) && group.position(queue).hasLeases()) {
+        if (continuesPops(queue) && (group.position(queue).hasLeases() || offset < queue.first())) {
             group.position(queue).finishBefore(offset);
         } else {
             group.committed(queue, offset, taken, now);
