@@ -340,7 +340,7 @@ final class ProgramRun {
             cluster.mustRun("topic delete " + name + " --yes");
         }
         traffic.declare();
-        if (way == Way.POP_BROADCAST) {
+        if (way == Way.POP_BROADCAST || way == Way.POP_KEYS) {
             // The request mode was deleted with the topic, so members pull until their next rebalance.
             observer.pause();
         }
