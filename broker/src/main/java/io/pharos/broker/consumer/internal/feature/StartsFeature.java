@@ -2,8 +2,6 @@ package io.pharos.broker.consumer.internal.feature;
 
 import static io.pharos.broker.request.internal.RequestDescriptor.replica;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.client.Clients;
@@ -31,17 +29,16 @@ import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Fixes where a group starts when its subscription arrives, on all broker groups of the topic. A gRPC client's settings arrive as a heartbeat too. */
 public final class StartsFeature implements Feature {
-    /** A later heartbeat records the start of a subscription that does not fit. */
-    private static final int MAX_EARLY = 2_000;
-
-    /** The subscriptions of push consumers to topics that this broker lacked. A consumer may stop before its next heartbeat. */
-    private final Cache<Early, Long> connectionsOfEarly =
-            Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_EARLY).build();
+    /** The topics whose subscribers have yet to be looked at. */
+    private final Set<String> changedTopics = ConcurrentHashMap.newKeySet();
 
     private final Scheduler timer;
     private final Offsets offsets;
@@ -50,8 +47,6 @@ public final class StartsFeature implements Feature {
     private final Clients clients;
     private final StartExchange peers;
     private final Clock clock;
-
-    private record Early(String group, String topic) {}
 
     public StartsFeature(
             FeatureContext context, Offsets offsets, Topics topics, Clients clients, ClusterClient cluster) {
@@ -68,7 +63,7 @@ public final class StartsFeature implements Feature {
     public void contribute(Contributions broker) {
         broker.extend(StartPeers.class, peers);
         topics.onChange(topic -> {
-            if (connectionsOfEarly.asMap().keySet().stream().anyMatch(early -> early.topic.equals(topic))) {
+            if (changedTopics.add(topic)) {
                 timer.schedule(Duration.ZERO, this::recordEarlyStarts);
             }
         });
@@ -77,16 +72,21 @@ public final class StartsFeature implements Feature {
                 .intercept(HeartBeat.SPEC.code(), this::heartbeat);
     }
 
+    /** A push consumer's subscription may be older than its topic, also if that was deleted and created again. */
     private void recordEarlyStarts() {
-        connectionsOfEarly.asMap().forEach((early, connection) -> {
-            if (topics.find(early.topic) != null) {
-                connectionsOfEarly.invalidate(early);
-                Member member = clients.member(early.group, connection);
-                if (member != null && member.subscriptions().containsKey(early.topic)) {
-                    subscribed(member, early.topic, false);
-                }
-            }
-        });
+        Set<String> changed = new HashSet<>(changedTopics);
+        changedTopics.removeAll(changed);
+        changed.removeIf(topic -> topic.startsWith(Names.RETRY) || topics.find(topic) == null);
+        if (changed.isEmpty()) {
+            return;
+        }
+        clients.groups().values().stream()
+                .flatMap(group -> group.members().stream())
+                .filter(member ->
+                        member.membership().isPushed() && !member.membership().isBroadcasting())
+                .forEach(member -> member.subscriptions().keySet().stream()
+                        .filter(changed::contains)
+                        .forEach(topic -> subscribed(member, topic, false)));
     }
 
     private Reply exchange(ExchangeGroupStart request) {
@@ -129,10 +129,6 @@ public final class StartsFeature implements Feature {
 
     private void subscribed(Member client, String topic, boolean isNew) {
         Membership member = client.membership();
-        if (member.isPushed() && topics.find(topic) == null) {
-            connectionsOfEarly.put(
-                    new Early(member.group(), topic), client.connection().id());
-        }
         boolean pops = "CONSUME_POP".equals(member.consumeType());
         if (topics.find(topic) == null || !offsets.replicated().isMaster()) {
             // A consumer that pulls sends its heartbeat to each master. A gRPC consumer may know only this broker.
