@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.base.Clock;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.DeleteGroup;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.GetMinOffset;
 import io.pharos.protocol.broker.GroupConfig;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +120,10 @@ class GroupStartTest {
     }
 
     private void subscribe(Broker target, String type, String model, long version) throws Exception {
+        ask(target, heartbeat("client", type, model, version));
+    }
+
+    private static HeartBeat heartbeat(String clientId, String type, String model, long version) {
         Membership member = new Membership(
                 "g",
                 type,
@@ -125,10 +131,7 @@ class GroupStartTest {
                 "CONSUME_FROM_LAST_OFFSET",
                 false,
                 new TreeMap<>(Map.of("T", Subscription.toTags("T", "*", version))));
-        ask(
-                target,
-                HeartBeat.of(
-                        new HeartBeatBody("client", new TreeSet<>(), new TreeMap<>(Map.of("g", member)), 0, false)));
+        return HeartBeat.of(new HeartBeatBody(clientId, new TreeSet<>(), new TreeMap<>(Map.of("g", member)), 0, false));
     }
 
     private long end(Broker target) throws Exception {
@@ -213,6 +216,20 @@ class GroupStartTest {
 
         subscribe(empty, PUSH);
         assertThat(readFromLast(empty, PUSH)).containsExactly("new0", "new1");
+    }
+
+    @Test
+    void subscriptionOutlastsTheDeletionOfItsTopic() throws Exception {
+        subscribe(broker, PUSH);
+        ask(broker, new DeleteTopicInBroker("T"));
+
+        send(broker, "purged");
+        await().until(() ->
+                ask(broker, new ExchangeGroupStart("g", "T", null)).ext().get("startTimestamp") != null);
+        ask(broker, new PurgeTopic("T", PurgeTopic.ALL, false, List.of()));
+        send(broker, "new0", "new1");
+
+        assertThat(readFromLast(broker, PUSH)).containsExactly("new0", "new1");
     }
 
     @Test
@@ -428,6 +445,28 @@ class GroupStartTest {
         subscribe(broker, LITE_PULL, "BROADCASTING");
 
         assertThat(read(broker, LITE_PULL, end)).isEmpty();
+    }
+
+    @Test
+    void broadcastingConsumerThatPullsBeforeItsHeartbeatRepeatsNothingAfterTwoRestarts() throws Exception {
+        restart();
+        subscribe(broker, PUSH, "BROADCASTING");
+        long start = end(broker);
+        send(broker, "first");
+        assertThat(read(broker, PUSH, start)).containsExactly("first");
+        restart();
+        send(broker, "second");
+
+        try (BrokerRig other = new BrokerRig()) {
+            other.ask(broker, heartbeat("other", PUSH, "BROADCASTING", now()));
+            int flags = PullMessage.SUBSCRIPTION | PullMessage.SUSPEND;
+            CompletableFuture<Command> pull = group.rig.asking(
+                    broker, new PullMessage(false, "g", "T", 0, start + 1, 32, flags, 0, 30_000, "*", 1, "TAG", null));
+            subscribe(broker, PUSH, "BROADCASTING");
+
+            assertThat(pull.get().code()).as(pull.get().remark()).isZero();
+            assertThat(BrokerRig.bodies(pull.get())).containsExactly("second");
+        }
     }
 
     @Test

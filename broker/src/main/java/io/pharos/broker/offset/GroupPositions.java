@@ -89,6 +89,16 @@ final class GroupPositions implements Positions {
                 || (caller.kind() == Caller.Kind.BROADCAST && endLookups.startsAtEnd(caller, offset));
     }
 
+    @Override
+    public boolean isDoubted(Caller sender, long offset) {
+        Caller caller = identified(sender);
+        return offset > validToForPull(caller, evidenceForPull(caller, offset), offset);
+    }
+
+    private long validToForPull(Caller caller, Evidence evidence, long offset) {
+        return evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
+    }
+
     /** An application whose group has no offset keeps its own. They outlive its client id, so the group identifies it. */
     private Caller identified(Caller caller) {
         return hasOwnOffsets(caller) ? caller.withClientId("") : caller;
@@ -114,7 +124,7 @@ final class GroupPositions implements Positions {
         // Read first, so that a break in between leaves the caller in doubt.
         String generation = generation(caller.topic());
         Evidence evidence = evidenceForPull(caller, offset);
-        long validTo = evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
+        long validTo = validToForPull(caller, evidence, offset);
         long owedFrom = endLookups.startsAtEnd(caller, offset) ? owedFrom(caller, offset, subscribed) : offset;
         Claim claim = new Claim(caller.kind(), caller.client(), offset, validTo, isContinuation, buffer, owedFrom);
         Redirect redirect = pull(new GroupTopic(caller.group(), caller.topic()), caller.queueId(), claim);

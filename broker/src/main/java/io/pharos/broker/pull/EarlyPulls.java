@@ -36,12 +36,14 @@ final class EarlyPulls {
     /**
      * A waiting pull.
      *
-     * @param deadlineNanos when the pull is rejected if the heartbeat has not arrived
+     * @param needsClientId whether it also waits for a heartbeat that only names its client
+     * @param deadlineNanos when the pull goes on if the heartbeat has not arrived
      */
     record Early(
             PullMessage request,
             Connection connection,
             @Nullable String generation,
+            boolean needsClientId,
             long deadlineNanos,
             CompletableFuture<Reply> response) {
         private long connectionId() {

@@ -196,24 +196,44 @@ public final class Pulling implements ArrivalListener {
                 request.queueId(),
                 exchange.connection().id());
         PullGroups.Subscribed subscribed = rules.subscribed(request, exchange.connection());
-        if (rules.isEarly(request, subscribed)) {
-            long holdMillis = holdMillis(request);
-            Connection connection = exchange.connection();
-            if (holdMillis > 0 && !polls.isReleased() && early.hasRoomFor(request, connection.id())) {
-                return awaitHeartbeat(request, connection, generation, deadline(holdMillis));
-            }
-        }
-        return pull(request, exchange.connection(), subscribed, generation);
+        return rules.isEarly(request, subscribed) && mayAwaitHeartbeat(request, exchange.connection())
+                ? awaitHeartbeat(request, exchange.connection(), generation, false)
+                : pull(request, exchange.connection(), subscribed, generation);
+    }
+
+    private boolean mayAwaitHeartbeat(PullMessage request, Connection connection) {
+        return holdMillis(request) > 0 && !polls.isReleased() && early.hasRoomFor(request, connection.id());
+    }
+
+    /** Without its id, a broadcasting consumer of Apache RocketMQ is moved back to the first restart of the last day. */
+    private boolean needsClientId(PullMessage request, Caller caller) {
+        return caller.kind() == Caller.Kind.BROADCAST
+                && caller.clientId() == null
+                && caller.generation() == null
+                && request.suspendMillis() > 0
+                && positions.isDoubted(request, caller);
     }
 
     private boolean isEarly(EarlyPulls.Early pull) {
-        return rules.isEarly(pull.request(), rules.subscribed(pull.request(), pull.connection()));
+        PullMessage request = pull.request();
+        PullGroups.Subscribed subscribed = rules.subscribed(request, pull.connection());
+        return rules.isEarly(request, subscribed)
+                || (pull.needsClientId()
+                        && positions.clientId(
+                                        request.consumerGroup(),
+                                        pull.connection().id())
+                                == null);
     }
 
     private CompletionStage<Reply> awaitHeartbeat(
-            PullMessage request, Connection connection, @Nullable String generation, long deadlineNanos) {
-        EarlyPulls.Early pull =
-                new EarlyPulls.Early(request, connection, generation, deadlineNanos, new CompletableFuture<>());
+            PullMessage request, Connection connection, @Nullable String generation, boolean needsClientId) {
+        EarlyPulls.Early pull = new EarlyPulls.Early(
+                request,
+                connection,
+                generation,
+                needsClientId,
+                deadline(holdMillis(request)),
+                new CompletableFuture<>());
         early.add(pull);
         // A heartbeat that arrived between the check and the registration has not woken this pull.
         if ((polls.isReleased() || !isEarly(pull)) && early.take(pull)) {
@@ -314,6 +334,9 @@ public final class Pulling implements ArrivalListener {
     }
 
     private CompletionStage<Reply> decide(PullMessage request, Caller caller, TagSelection tags) {
+        if (needsClientId(request, caller) && mayAwaitHeartbeat(request, caller.connection())) {
+            return awaitHeartbeat(request, caller.connection(), null, true);
+        }
         Handover handover = positions.handover();
         long holdMillis = holdMillis(request);
         if (!handover.admit(request, caller, holdMillis)) {

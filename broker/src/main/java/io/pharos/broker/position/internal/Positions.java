@@ -14,6 +14,9 @@ public interface Positions {
     /** Whether a decision on offsets up to this one may read from disk. */
     boolean mayBlock(Caller caller, long offset);
 
+    /** Whether the offset of a pull may be from before a break. Changes nothing, and {@link #mayBlock may block}. */
+    boolean isDoubted(Caller caller, long offset);
+
     /**
      * Decides on a pull, and returns null if it is served.
      *

@@ -15,6 +15,11 @@ public interface PullPositions {
         return null;
     }
 
+    /** See {@link Positions#isDoubted}. */
+    default boolean isDoubted(PullMessage pull, Caller caller) {
+        return false;
+    }
+
     /** Whether {@link #decide} may read from disk. */
     default boolean mayBlock(PullMessage pull, Caller caller) {
         return false;

@@ -96,6 +96,11 @@ public final class PulledOffsets implements Progress, PullPositions {
     }
 
     @Override
+    public boolean isDoubted(PullMessage pull, Caller caller) {
+        return positions.isDoubted(caller, pull.queueOffset());
+    }
+
+    @Override
     public Caller.Client broadcastingClient(String group, long connectionId) {
         Member member = clients.member(group, connectionId);
         if (member == null) {
