@@ -3,12 +3,16 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
+import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.pull.ContinuedPull;
+import io.pharos.protocol.message.MessageRecord;
+import io.pharos.protocol.message.Records;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +117,32 @@ class ReusedOffsetsTest {
 
         assertThat(response.code()).isEqualTo(isCopied ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.SUCCESS);
         assertThat(PullMessage.Answer.from(response.ext()).nextOffset()).isEqualTo(isCopied ? 2 : 10);
+    }
+
+    /** A power failure can lose a queue's last messages, and keep the records of their acknowledgements. */
+    @Test
+    void popReceivesTheMessagesThatReplaceLostOnes() throws Exception {
+        group = new GroupRig(folder, false);
+        try (Broker stopped = group.start(0)) {
+            send(stopped, "old", 2);
+            Command popped = pop(stopped);
+            for (MessageRecord record : Records.of(popped.body())) {
+                AckMessage ack = AckMessage.of(
+                        "g", "T", PopMessage.Answer.from(popped.ext()).receipt(record, "b"));
+                assertThat(group.rig.ask(stopped, ack).code()).isZero();
+            }
+        }
+        group.deleteQueuesLikeApache(0, "T");
+        Files.createFile(group.directory(0).resolve("abort"));
+        Broker broker = group.start(0);
+
+        send(broker, "new", 3);
+
+        assertThat(BrokerRig.bodies(pop(broker))).containsExactly("new0", "new1", "new2");
+    }
+
+    private Command pop(Broker broker) throws Exception {
+        return group.rig.ask(broker, new PopMessage("g", "T", 0, 32, 600_000, 0, 0, true, null, null, false, null));
     }
 
     /** The broker cannot tell the snapshot of a volume from the original. */

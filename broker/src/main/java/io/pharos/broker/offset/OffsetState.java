@@ -163,6 +163,7 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
         if (offer(keys)) {
             keys.forEach(local::remove);
         }
+        offsets.pops().rewindLost(end);
     }
 
     @Override

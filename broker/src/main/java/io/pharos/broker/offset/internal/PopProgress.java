@@ -29,6 +29,9 @@ public interface PopProgress {
     /** A pull consumer has followed a reset. Pops continue at its target too, without their receipts. */
     default void restartAt(String group, String topic, int queueId, long offset) {}
 
+    /** A master starts with a log that ends at an offset. Pops must not skip the messages that replace lost ones. */
+    default void rewindLost(long logOffset) {}
+
     /** A client has set a group's offset in a queue. */
     default void offsetCommitted(String group, String topic, int queueId, long offset) {}
 

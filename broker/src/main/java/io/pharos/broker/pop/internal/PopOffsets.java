@@ -275,6 +275,29 @@ final class PopOffsets {
         publish(queue.withInstance(GroupQueue.SHARED));
     }
 
+    /** A power failure can lose a message and keep the later record of its delivery. The next message gets the same offset. */
+    void rewindLost(long logOffset) {
+        List<PopChange.Seek> seeks = new ArrayList<>();
+        state.forEach((queue, known) -> {
+            PopQueue.Position position = known.position();
+            try {
+                if (position.cursor() > store.log().queueEndAtLeast(queue.topic(), queue.queueId())) {
+                    long end = store.log().queueEndBefore(queue.topic(), queue.queueId(), logOffset);
+                    if (position.cursor() > end) {
+                        seeks.add(new PopChange.Seek(queue, Math.min(position.consumed(), end)));
+                    }
+                }
+            } catch (IOException unreadable) {
+                LOG.error("pop state not checked queue=[{}]", queue, unreadable);
+            }
+        });
+        for (PopChange.Seek seek : seeks) {
+            CompletableFuture<Void> unused = seek.queue().instance() == GroupQueue.SHARED
+                    ? moveTo(seek.queue(), seek.offset())
+                    : commit(List.of(seek));
+        }
+    }
+
     /** How far a group has received is not stored with its offset, so a new master takes that from the leases. */
     void republishLeased() {
         state.forEach((queue, known) -> {

@@ -526,6 +526,11 @@ public final class PopService implements MasterService {
         }
     }
 
+    /** Moves the queues back whose cursor is after their end at a log offset. May wait for the disk. */
+    public void rewindLost(long logOffset) {
+        context.offsets().rewindLost(logOffset);
+    }
+
     /** A pull consumer has followed a reset to an offset. */
     public void restartAt(GroupQueue queue, long offset) {
         if (master && context.state().find(queue) != null) {

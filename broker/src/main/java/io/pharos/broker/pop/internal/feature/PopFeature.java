@@ -369,6 +369,11 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     }
 
     @Override
+    public void rewindLost(long logOffset) {
+        service.rewindLost(logOffset);
+    }
+
+    @Override
     public void offsetCommitted(String group, String topic, int queueId, long offset) {
         service.offsetCommitted(new GroupQueue(group, topic, queueId), offset);
     }
