@@ -99,7 +99,10 @@ final class ClassDataArchive {
     }
 
     private static List<String> optionsOf(Path directory, String classpath, Sample sample) {
-        return IS_ENABLED ? List.of("-XX:SharedArchiveFile=" + of(directory, classpath, sample)) : List.of();
+        // With other module options than the archive's, the JVM prints errors before a command's output, and uses the archive.
+        return IS_ENABLED
+                ? List.of("-XX:SharedArchiveFile=" + of(directory, classpath, sample), "-Xlog:cds*=off")
+                : List.of();
     }
 
     /**
