@@ -40,7 +40,8 @@ record BehindRetention() implements Fault {
 
         long end = cluster.logEnd(master);
         traffic.sendBallast(ballastToFill(cluster.without(slave)));
-        setForceRatio(cluster, 30);
+        // The disk reserve keeps the size that it had on the large disk, so the log is only a small part of the usage of 70%.
+        setForceRatio(cluster, 67);
         for (Machine machine : cluster.without(slave)) {
             Tmpfs disk = machine.disk().orElseThrow();
             Inspector.eventually("retention on " + machine).until(() -> {
