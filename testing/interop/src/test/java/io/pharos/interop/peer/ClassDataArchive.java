@@ -99,7 +99,7 @@ final class ClassDataArchive {
     }
 
     private static List<String> optionsOf(Path directory, String classpath, Sample sample) {
-        // With other module options than the archive's, the JVM prints errors before a command's output, and uses the archive.
+        // With other module options than the archive's, the JVM uses it, but prints errors before a command's output.
         return IS_ENABLED
                 ? List.of("-XX:SharedArchiveFile=" + of(directory, classpath, sample), "-Xlog:cds*=off")
                 : List.of();

@@ -40,7 +40,7 @@ record BehindRetention() implements Fault {
 
         long end = cluster.logEnd(master);
         traffic.sendBallast(ballastToFill(cluster.without(slave)));
-        // The disk reserve keeps the size that it had on the large disk, so the log is only a small part of the usage of 70%.
+        // The disk reserve keeps the size that it had on the large disk, so the log is a small part of the usage.
         setForceRatio(cluster, 67);
         for (Machine machine : cluster.without(slave)) {
             Tmpfs disk = machine.disk().orElseThrow();
