@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 public final class Operator {
     private static final Pattern RESTART_REQUEST = Pattern.compile("restart (\\S+) now");
     private static final String CHANGE_COMPLETED = "kv deleted what=[" + NoteKeys.unfinished("");
+    private static final Pattern PEER = Pattern.compile(".* peer=\\[(.*?)].*");
     private static final int MAX_COMMAND_SECONDS = 900;
 
     private final Site site;
@@ -163,8 +164,14 @@ public final class Operator {
         SimulatedProcess process = new SimulatedProcess(site.operator, "pharos");
         if (mishap != null) {
             process.onSocketWrite(() -> mishap.count("request"));
+            Set<String> connections = new HashSet<>();
             history.onAudit(entry -> {
-                command.hasCompleted |= Double.isInfinite(command.end()) && entry.startsWith(CHANGE_COMPLETED);
+                // The last request of a command that was killed may still be on its way.
+                String peer = PEER.matcher(entry).replaceFirst("$1");
+                if (Double.isInfinite(command.end())) {
+                    connections.add(peer);
+                }
+                command.hasCompleted |= connections.contains(peer) && entry.startsWith(CHANGE_COMPLETED);
                 mishap.count(entry.split(" ", 2)[0]);
             });
             Time.spawn(mishap::await);
