@@ -14,10 +14,13 @@ import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;
 import io.pharos.suite.internal.Tags;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +142,40 @@ class ReusedOffsetsTest {
         send(broker, "new", 3);
 
         assertThat(BrokerRig.bodies(pop(broker))).containsExactly("new0", "new1", "new2");
+    }
+
+    @Test
+    void liteConsumerReceivesTheMessageThatReplacesALostOne() throws Exception {
+        group = new GroupRig(folder, false);
+        LiteRig lite = new LiteRig(group.rig);
+        try (Broker stopped = group.start(0)) {
+            lite.ok(stopped, LiteRig.parent(Map.of()));
+            lite.ok(stopped, LiteRig.group());
+            lite.ok(stopped, LiteRig.subscribe("a"));
+        }
+        group.copy(0, 1);
+        try (Broker stopped = group.start(0)) {
+            lite.send(stopped, "a-kept");
+            assertThat(lite.consume(stopped)).containsExactly("a-kept");
+            lite.send(stopped, "a-lost");
+            assertThat(lite.consume(stopped)).containsExactly("a-lost");
+        }
+        failPower("a-lost");
+        Broker broker = group.start(0);
+
+        lite.send(broker, "a-new");
+
+        assertThat(lite.consume(broker)).containsExactly("a-new");
+    }
+
+    /** Broker 0 goes back to the files of its copy, but keeps its log, in which one message is torn. */
+    private void failPower(String tornBody) throws IOException {
+        Path segment = group.directory(0).resolve("commitlog").resolve("0".repeat(20));
+        String log = Files.readString(segment, StandardCharsets.ISO_8859_1);
+        group.wipe(0);
+        group.copy(1, 0);
+        Files.writeString(segment, log.replace(tornBody, "\0".repeat(tornBody.length())), StandardCharsets.ISO_8859_1);
+        Files.createFile(group.directory(0).resolve("abort"));
     }
 
     private Command pop(Broker broker) throws Exception {

@@ -126,7 +126,8 @@ sealed interface LiteChange {
     }
 
     /**
-     * Leases messages, if the cursor is at {@code from} and nobody holds the name.
+     * Leases messages, if the cursor is at {@code from}, nobody holds the name, and the name has them. A power failure can
+     * lose a message and keep this record, and the name's next message then gets the same offset.
      *
      * @param to the new cursor
      * @param offsets unacknowledged messages that are delivered again, followed by new ones
@@ -152,6 +153,7 @@ sealed interface LiteChange {
             boolean repeats = old != null && hold.attempt != 0 && old.attempt() == hold.attempt;
             if (names.generation(id) != generation
                     || group.cursor(id) != from
+                    || to > Math.max(from, names.end(id))
                     || (old != null && (old.popTime() >= hold.popTime || (!repeats && old.visibleAt() > hold.popTime)))
                     || offsets.stream()
                             .anyMatch(offset -> offset < from && (old == null || old.slot(offset) == null))) {
