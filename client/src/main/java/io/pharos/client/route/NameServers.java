@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class NameServers {
     private final List<String> addresses;
     private final Set<String> tried = new HashSet<>();
+    private final Set<String> unreachable = new HashSet<>();
     private int index;
     private @Nullable String unwatchable;
 
@@ -27,6 +28,7 @@ final class NameServers {
 
     /** The current name server supports watches. After its failure, a new round begins with the others. */
     void succeeded() {
+        unreachable.remove(current());
         nextRound();
     }
 
@@ -36,13 +38,15 @@ final class NameServers {
         nextRound();
     }
 
-    /** The name server is unreachable. */
-    void failed(String address) {
+    /** The name server is unreachable. Returns whether this is its first failure since it last responded. */
+    boolean failed(String address) {
         leave(address);
+        return unreachable.add(address);
     }
 
     /** The name server responds, but does not support watches. */
     void cannotBeWatched(String address) {
+        unreachable.remove(address);
         if (unwatchable == null) {
             unwatchable = address;
         }

@@ -303,9 +303,12 @@ public final class RouteWatcher implements AutoCloseable {
         }
 
         void lost(String reason) {
-            LOG.info("name server lost address=[{}] reason=[{}]", address, Quoted.bounded(reason));
             lastFailure = Quoted.bounded(reason);
-            servers.failed(address);
+            if (servers.failed(address)) {
+                LOG.info("name server lost address=[{}] reason=[{}]", address, lastFailure);
+            } else {
+                LOG.debug("name server still unreachable address=[{}] reason=[{}]", address, lastFailure);
+            }
             end();
             // Other clients may have lost their connections at the same moment.
             nextSession(true);
