@@ -253,7 +253,7 @@ class ThereAndBackTest {
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.out())
                 .contains("the lanes canary have consumers")
-                .containsPattern("end the slots of the topics (events, )?orders");
+                .containsPattern("end the slots of the topics (chats, )?(events, )?orders");
         remoting.order("stop-canary");
     }
 
