@@ -52,7 +52,6 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
         long before = world.cluster.stores().master("a").config().number(SETTING);
         String value = Long.toString(before + 1);
         world.cluster.stores().away(BROKER, () -> changeCluster(world, value), () -> admit(world));
-        world.model.topics().forEach(each -> world.model.extend(each, BROKER));
         world.reconnect();
         Rule.MEMBERS.expect(
                 SETTING, world.cluster.stores().master(BROKER).config().values().get(SETTING), value);
@@ -95,5 +94,13 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
                 Patience.LONG,
                 roster -> roster.isOutdated(BROKER) || roster.registered().contains(BROKER));
         MembershipSteps.add(world, members, Admission.target(members, BROKER));
+        for (Topic each : world.model.topics()) {
+            // A consumer group gets no offsets in the topics that a refused broker group has kept.
+            if (members.isOutdated(BROKER) && each.brokers().contains(BROKER)) {
+                each.extendTo(BROKER, world.model.now());
+            } else {
+                world.model.extend(each, BROKER);
+            }
+        }
     }
 }
