@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.broker.Broker;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.broker.CreateTopic;
+import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.QueryConsumerOffset;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.namesrv.DeleteTopic;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.testcluster.RawClient;
@@ -66,6 +68,14 @@ final class LocalCluster implements AutoCloseable {
                                 .code()
                         == 0);
         return name;
+    }
+
+    void deleteTopic(String name) {
+        assertThat(call(new DeleteTopicInBroker(name)).code()).isZero();
+        assertThat(raw.call(nameServer.address(), new DeleteTopic(name, null))
+                        .join()
+                        .code())
+                .isZero();
     }
 
     /** The group's offset in queue 0; -1 for none. */

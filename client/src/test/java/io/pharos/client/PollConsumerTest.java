@@ -10,13 +10,17 @@ import io.pharos.client.consumer.StartPosition;
 import io.pharos.client.error.BrokerException;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.message.Message;
+import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupForbidden;
 import io.pharos.protocol.broker.InvokeBrokerToResetOffset;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.route.Permission;
+import io.pharos.protocol.route.TopicConfig;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -146,6 +150,37 @@ class PollConsumerTest extends ClusterFixture {
                 .startPolling();
         send("Later", 0, 5);
         assertThat(pollText(consumer, 5)).isEqualTo(numbers(0, 5));
+    }
+
+    /** The broker records the group's new start when the consumer reads the first queue, which is after the messages. */
+    @Test
+    void latestSkipsNothingInATopicThatWasCreatedAgain() {
+        String topic = cluster.topic("Again", 1);
+        PollConsumer consumer = client.consumer("again")
+                .subscribe(topic)
+                .manualCommit()
+                .startFrom(StartPosition.LATEST)
+                .startPolling();
+        cluster.deleteTopic(topic);
+        await().until(() -> !consumer.fetchFailures().isEmpty());
+        setQueues(topic, 2, Permission.WRITE);
+        await().until(() -> consumer.assignment().isEmpty());
+        for (String key : numbers(0, 2)) {
+            await().ignoreExceptions()
+                    .until(() -> producer.send(Message.of(topic, key).withOrderingKey(key)) != null);
+        }
+
+        setQueues(topic, 1, Permission.READ);
+        assertThat(pollText(consumer, 1)).containsExactly("0");
+        await().until(() -> cluster.offset("again", topic) >= 0);
+        setQueues(topic, 2, Permission.READ);
+
+        assertThat(pollText(consumer, 1)).containsExactly("1");
+    }
+
+    private static void setQueues(String topic, int queues, int permission) {
+        TopicConfig config = new TopicConfig(topic, queues, queues, permission, 0, false, "SINGLE_TAG", Map.of());
+        assertThat(cluster.call(new CreateTopic(config, "TBW102", null)).code()).isZero();
     }
 
     /** The consumer reaches the broker only once the topic exists, so the broker may record the group's start too late. */

@@ -195,6 +195,7 @@ final class Fetcher {
                     queue.delayed = true;
                     queue.fetchFailure = failure;
                     context.failed(name, failure);
+                    offsets.requestFailed(queue.id.topic(), failure);
                     context.client.routes().refresh(queue.id.topic());
                     backOff(queue);
                 }));

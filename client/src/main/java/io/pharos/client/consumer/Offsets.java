@@ -1,8 +1,11 @@
 package io.pharos.client.consumer;
 
+import io.pharos.client.error.BrokerException;
+import io.pharos.client.error.PharosException;
 import io.pharos.client.internal.Route;
 import io.pharos.protocol.broker.GetMaxOffset;
 import io.pharos.protocol.broker.MessageQueue;
+import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.pull.ContinuedPull;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,8 +29,8 @@ final class Offsets {
     /** By topic, the queues that have been in every route since the start, and have not been assigned yet. */
     private final Map<String, Set<MessageQueue>> initialQueues = new HashMap<>();
 
-    /** The topics whose first route had no queue. No broker knew of the subscription before their first messages. */
-    private final Set<String> missingAtStart = new HashSet<>();
+    /** The topics that were missing at the start, or were deleted. The group's start in them may be after their first messages. */
+    private final Set<String> missingTopics = new HashSet<>();
 
     Offsets(ConsumerContext context, OffsetStore store) {
         this.context = context;
@@ -37,15 +40,22 @@ final class Offsets {
     void routeChanged(String topic, Route route) {
         Set<MessageQueue> readable = new HashSet<>(route.readable());
         if (readable.isEmpty() && !initialQueues.containsKey(topic)) {
-            missingAtStart.add(topic);
+            missingTopics.add(topic);
         }
         initialQueues.computeIfAbsent(topic, unused -> readable).retainAll(readable);
+    }
+
+    /** Only a broker reports a deletion, because the client keeps a topic's last route. */
+    void requestFailed(String topic, PharosException failure) {
+        if (failure instanceof BrokerException response && response.code() == ResponseCode.TOPIC_NOT_EXIST) {
+            missingTopics.add(topic);
+        }
     }
 
     CompletableFuture<Long> startOffset(AssignedQueue assigned) {
         MessageQueue queue = assigned.id;
         StartPosition fallback = startPosition(queue, assigned.delayed);
-        boolean mayBeTooLate = missingAtStart.contains(queue.topic());
+        boolean mayBeTooLate = missingTopics.contains(queue.topic());
         return store.load(
                         queue,
                         start -> mayBeTooLate
