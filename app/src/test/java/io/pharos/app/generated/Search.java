@@ -118,7 +118,7 @@ final class Search {
         return Stream.of(indexes.split(",", -1)).map(Integer::valueOf).toList();
     }
 
-    /** Shrinking waits only briefly for a view, so it is the first run that proves the fault. */
+    /** Shrinking waits only briefly for a view, so its result may fail only because the machine is busy. It then does not count. */
     private AssertionError shrunk(long seed, Program program, Run first) {
         long start = Clock.system().monotonicNanos();
         AtomicReference<Run> smallest = new AtomicReference<>(first);
@@ -132,6 +132,9 @@ final class Search {
             }
             return run.failsLike(first);
         });
+        if (!Run.of(program.keeping(kept), directory, Run.PATIENCE).failsLike(first)) {
+            return failure(seed, program.outage(), first.taken(), first);
+        }
         AssertionError failure = failure(seed, program.outage(), kept, smallest.get());
         if (!smallest.get().signature().equals(first.signature())) {
             failure.addSuppressed(

@@ -80,10 +80,11 @@ public final class UserSteps {
         @Override
         public void run(World world) {
             if (world.model.user() != null) {
-                World.succeed(admin(world).delete(Scope.ALL, USER));
+                world.runOnAll(() -> admin(world).delete(Scope.ALL, USER));
             }
-            World.succeed(admin(world).create(Scope.ALL, USER, newSecret(world), false));
-            world.model.createUser(newSecret(world));
+            String secret = newSecret(world);
+            world.runOnAll(() -> admin(world).create(Scope.ALL, USER, secret, false));
+            world.model.createUser(secret);
         }
     }
 
@@ -96,7 +97,7 @@ public final class UserSteps {
 
         @Override
         public void run(World world) {
-            World.succeed(admin(world).update(Scope.ALL, USER, null, enabled));
+            world.runOnAll(() -> admin(world).update(Scope.ALL, USER, null, enabled));
             world.model.user().setEnabled(enabled);
         }
     }
@@ -110,8 +111,9 @@ public final class UserSteps {
 
         @Override
         public void run(World world) {
-            World.succeed(admin(world).rotate(Scope.ALL, USER, newSecret(world), Duration.ofMinutes(overlapMinutes)));
-            world.model.user().rotate(newSecret(world), world.model.now() + Model.minutes(overlapMinutes));
+            String secret = newSecret(world);
+            world.runOnAll(() -> admin(world).rotate(Scope.ALL, USER, secret, Duration.ofMinutes(overlapMinutes)));
+            world.model.user().rotate(secret, world.model.now() + Model.minutes(overlapMinutes));
         }
     }
 
@@ -130,7 +132,7 @@ public final class UserSteps {
                     Set.of(AclAction.parse(action)),
                     List.of(),
                     allow);
-            World.succeed(admin(world).put(Scope.ALL, USER, List.of(entry)));
+            world.runOnAll(() -> admin(world).put(Scope.ALL, USER, List.of(entry)));
             world.model.user().put(resource, action, allow);
         }
     }
@@ -151,7 +153,8 @@ public final class UserSteps {
         public void run(World world) {
             String resource = Picks.pick(List.copyOf(world.model.user().resources()), age);
             world.note(resource);
-            World.succeed(admin(world).revoke(Scope.ALL, USER, AclEntry.Policy.CUSTOM, AclResource.parse(resource)));
+            world.runOnAll(
+                    () -> admin(world).revoke(Scope.ALL, USER, AclEntry.Policy.CUSTOM, AclResource.parse(resource)));
             world.model.user().revoke(resource);
         }
     }
