@@ -390,9 +390,14 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
         return commits;
     }
 
+    /** The master has the progress of pops from the log. As a commit, it would move them back and discard their receipts. */
     private Map<Integer, Long> offsetsOf(GroupTopic key) {
         Progress progress = table.find(key);
-        return progress == null ? Map.of() : progress.offsets();
+        Map<Integer, Long> own = new TreeMap<>(progress == null ? Map.of() : progress.offsets());
+        own.entrySet()
+                .removeIf(
+                        queue -> queue.getValue() <= offsets.pops().consumed(key.group(), key.topic(), queue.getKey()));
+        return own;
     }
 
     @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.broker.MasterLog;
+import io.pharos.broker.offset.internal.PopProgress;
+import io.pharos.broker.offset.internal.ReplicatedOffsets.LocalCommit;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.testkit.ManualClock;
@@ -195,6 +197,24 @@ class OffsetsTest {
         again.pulled("G", "T", 0, 60, 124);
         again.resume("G", "T", 0, 124);
         assertThat(again.findReset("G", "T", 0)).as("it was given those before").isEmpty();
+    }
+
+    @Test
+    void formerMasterForwardsOnlyTheOffsetsThatPopsHaveNotReached() {
+        offsets.popProgress().add(new PopProgress() {
+            @Override
+            public long consumed(String group, String topic, int queueId) {
+                return 20;
+            }
+        });
+        offsets.commit("pops", "T", 0, 20, false);
+        offsets.commit("pulls", "T", 0, 21, false);
+
+        log.role().becomeSlave();
+
+        assertThat(offsets.replicated().localCommits())
+                .containsExactlyInAnyOrder(
+                        new LocalCommit("pops", "T", Map.of()), new LocalCommit("pulls", "T", Map.of(0, 21L)));
     }
 
     @Test

@@ -23,6 +23,11 @@ public interface PopProgress {
         return 0;
     }
 
+    /** The offset before which pops have finished every message, by the records that this replica has applied; -1 without pops. */
+    default long consumed(String group, String topic, int queueId) {
+        return -1;
+    }
+
     /** A group's offsets in a topic were reset. */
     default void offsetsReset(String group, String topic) {}
 

@@ -488,6 +488,12 @@ public final class PopService implements MasterService {
         return context.offsets().acknowledgedAfter(new GroupQueue(group, topic, queueId), committed);
     }
 
+    /** The offset of the oldest unfinished message; -1 without pop state. */
+    public long consumed(GroupQueue queue) {
+        PopQueue known = context.state().find(queue);
+        return known == null ? -1 : known.position().consumed();
+    }
+
     /** Whether a group has popped from a topic. */
     public boolean isPopping(String group, String topic) {
         GroupTopic key = new GroupTopic(group, topic);

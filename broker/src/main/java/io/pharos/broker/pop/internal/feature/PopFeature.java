@@ -333,6 +333,11 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     }
 
     @Override
+    public long consumed(String group, String topic, int queueId) {
+        return service.consumed(new GroupQueue(group, topic, queueId));
+    }
+
+    @Override
     public Handover handover() {
         return service.handover();
     }
