@@ -1,6 +1,7 @@
 package io.pharos.simulation.rule;
 
 import io.pharos.simulation.client.Applications;
+import io.pharos.simulation.history.Delivery;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.history.MemberEvent;
 import io.pharos.simulation.history.Outage;
@@ -10,6 +11,7 @@ import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
 import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.scenario.Step.Verb;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -40,6 +42,7 @@ public final class DelayRule {
     private final Conditions conditions;
     private final Changes changes;
     private final Excuses excuses;
+    private final Map<Reading, List<Delivery>> blockingCalls = new IdentityHashMap<>();
     private final LossRule loss;
     private final Lag lag;
 
@@ -180,13 +183,26 @@ public final class DelayRule {
                         && (isAtSlave || own.stream().allMatch(outage -> outage.kind == Verb.FILL)));
     }
 
-    private static boolean wasBlocked(Reading reading, Send send, double from, double to) {
+    /** The calls that have failed or hung. They are collected once, because each step of each late message needs them. */
+    private Stream<Delivery> blockingCalls(Reading reading) {
+        return blockingCalls
+                .computeIfAbsent(
+                        reading,
+                        same -> reading.deliveries.values().stream()
+                                .flatMap(List::stream)
+                                .filter(call -> hasHung(call) || call.hasFailed())
+                                .toList())
+                .stream();
+    }
+
+    private static boolean hasHung(Delivery call) {
+        return call.end() > call.start() + 5;
+    }
+
+    private boolean wasBlocked(Reading reading, Send send, double from, double to) {
         double since = from - (reading.way == Subscription.Way.APACHE_PULL ? PULL_EXPIRY_SECONDS : 0);
-        return reading.deliveries.values().stream()
-                .flatMap(List::stream)
-                .filter(other -> other.end() > other.start() + 5
-                        ? other.overlaps(since, to)
-                        : other.hasFailed() && other.overlaps(from, to))
+        return blockingCalls(reading)
+                .filter(other -> other.overlaps(hasHung(other) ? since : from, to))
                 .anyMatch(other -> reading.way == Subscription.Way.HTTP
                         || (reading.way == Subscription.Way.POP
                                 ? send.key != null && send.key.equals(other.send.key)
@@ -194,11 +210,10 @@ public final class DelayRule {
     }
 
     /** A pop listener starts nothing while a last attempt waits for a call that hangs. */
-    private static boolean mayAwaitLastAttempt(Reading reading, double from, double to) {
+    private boolean mayAwaitLastAttempt(Reading reading, double from, double to) {
         return reading.way == Subscription.Way.POP
-                && reading.deliveries.values().stream()
-                                        .flatMap(List::stream)
-                                        .filter(other -> other.end() > other.start() + 5 && other.overlaps(from, to))
+                && blockingCalls(reading)
+                                        .filter(other -> hasHung(other) && other.overlaps(from, to))
                                         .count()
                                 // Each such wait lasts for one invisible time at most.
                                 * Subscription.INVISIBLE_SECONDS
