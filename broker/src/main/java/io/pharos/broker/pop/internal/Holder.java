@@ -42,6 +42,11 @@ public record Holder(String id, Kind kind, KeyRuns runs, Connection connection) 
         return new Holder(connection.peer(), Kind.POLLING, connection);
     }
 
+    /** Whether it names no id, and has not been recognized as a push consumer. */
+    boolean isAnonymous() {
+        return kind == Kind.POLLING && id.equals(connection.peer());
+    }
+
     /** A call keeps the receipts of its whole response in memory. */
     Holder detached() {
         return connection instanceof VerifiedConnection call ? new Holder(id, kind, runs, call.detached()) : this;

@@ -40,6 +40,11 @@ public interface PopRules {
         return false;
     }
 
+    /** Whether Apache RocketMQ's push consumers of a group are told to pop from a topic. */
+    default boolean assignsPop(String group, String topic) {
+        return false;
+    }
+
     default PullOwners pullOwners() {
         return PullOwners.NONE;
     }

@@ -42,7 +42,7 @@ final class SuspectGate {
                     .judge(
                             new Attempts.Key(queue, lease.offset()),
                             lease.popTime(),
-                            poll.holder(),
+                            presumedHolder(queue),
                             () -> isBusy(queue));
         }
         if ((verdict == Verdict.DELIVER && !admitsOthers()) || (verdict == Verdict.DELIVER_ALONE && !isFirst)) {
@@ -50,6 +50,14 @@ final class SuspectGate {
         }
         hasWithheld |= verdict == Verdict.WAIT;
         return verdict;
+    }
+
+    /** After a restart, the pops of Apache RocketMQ's push consumer arrive before the heartbeat that says what it is. */
+    private Holder presumedHolder(GroupQueue queue) {
+        Holder holder = poll.holder();
+        return holder.isAnonymous() && context.rules().assignsPop(queue.group(), queue.topic())
+                ? new Holder(holder.id(), Holder.Kind.PUSH, holder.runs(), holder.connection())
+                : holder;
     }
 
     private boolean isBusy(GroupQueue queue) {

@@ -177,6 +177,20 @@ class AttemptsTest {
         assertThat(idsOf(pop(newConsumer(Kind.PUSH)))).containsExactly(held);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
+    void popBeforeTheHeartbeatGetsASuspectIfPushConsumersPop(boolean assignsPop, int deliveries) throws IOException {
+        world.assignsPop = assignsPop;
+        world.send(0, "a");
+        assertThat(idsOf(pop(newConsumer(Kind.PUSH)))).hasSize(1);
+        world.crash(0);
+        world.pass(11);
+
+        Popped popped = pop(Holder.polling(new FakeConnection(++consumers, world.clock)));
+
+        assertThat(idsOf(popped)).hasSize(deliveries);
+    }
+
     @Test
     void invisibleTimeThatEndsInAPauseIsNoFailure() {
         Attempts attempts = new Attempts(world.clock, group -> true, world::brokerRank, 10);

@@ -61,6 +61,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     final LongPolls polls;
     PopService service;
     int maxRetries = MAX_RETRIES;
+    boolean assignsPop;
     int brokerRank;
     boolean isTopicOrdered;
     PullOwners owners = PullOwners.NONE;
@@ -297,6 +298,11 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
     @Override
     public int maxRetries(String group) {
         return maxRetries;
+    }
+
+    @Override
+    public boolean assignsPop(String group, String topic) {
+        return assignsPop;
     }
 
     @Override

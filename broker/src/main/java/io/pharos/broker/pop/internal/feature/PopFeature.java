@@ -487,7 +487,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
                         .noneMatch(topic -> !topic.startsWith(Names.RETRY) && isPulled(group, topic));
     }
 
-    /** Whether Apache RocketMQ's push consumers of a group are told to pop from a topic. */
+    @Override
     public boolean assignsPop(String group, String topic) {
         SetRequestMode mode = modes.find(group, topic);
         return mode == null
