@@ -197,10 +197,12 @@ class ReleaseUpgradeTest {
             return "topic update " + topic + " --queues " + QUEUES + " --yes";
         }
 
+        /** Each step of a move settles by itself. Between two steps, the keys are gathered. */
         private boolean isMoving() {
             return Roster.read(inspector.client).brokers().stream()
                     .flatMap(broker -> broker.read(new GetSlots(MOVING.get(0)), GetSlots::decodeStatus).stream())
-                    .anyMatch(status -> status.phase() != GetSlots.Phase.SETTLED);
+                    .anyMatch(status -> status.phase() != GetSlots.Phase.SETTLED
+                            || !status.slots().isPlain());
         }
 
         /** The handover may have interrupted a command, so the operator repeats them. */
