@@ -386,6 +386,12 @@ final class PopOffsets {
         offsets.pulled(queue.group(), queue.topic(), queue.queueId(), from, to);
     }
 
+    /** What {@link #publish} would commit; -1 without pop state. */
+    long consumed(GroupQueue queue) {
+        PopQueue known = state.find(queue);
+        return known == null ? -1 : known.position().consumed();
+    }
+
     /** -1 for none. */
     long committed(GroupQueue queue) {
         return offsets.find(queue.group(), queue.topic(), queue.queueId()).orElse(-1);

@@ -490,8 +490,7 @@ public final class PopService implements MasterService {
 
     /** The offset of the oldest unfinished message; -1 without pop state. */
     public long consumed(GroupQueue queue) {
-        PopQueue known = context.state().find(queue);
-        return known == null ? -1 : known.position().consumed();
+        return context.offsets().consumed(queue);
     }
 
     /** Whether a group has popped from a topic. */
