@@ -11,7 +11,7 @@ import io.pharos.simulation.history.Subscription;
 import io.pharos.simulation.scenario.Names;
 import io.pharos.simulation.scenario.Step;
 import io.pharos.simulation.scenario.Step.Verb;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -42,7 +42,7 @@ public final class DelayRule {
     private final Conditions conditions;
     private final Changes changes;
     private final Excuses excuses;
-    private final Map<Reading, List<Delivery>> blockingCalls = new IdentityHashMap<>();
+    private final Map<Reading, List<Delivery>> blockingCalls = new HashMap<>();
     private final LossRule loss;
     private final Lag lag;
 
