@@ -66,7 +66,6 @@ final class Raw implements AutoCloseable {
 
     void send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
-        socket.getOutputStream().flush();
     }
 
     Command read() throws IOException, MalformedFrame {
