@@ -80,7 +80,7 @@ public final class PopSteps {
                 last = popOnce(max, invisibleMinutes);
                 followStart();
                 if (last.isEmpty()
-                        && (topic().hasSlots() || world.mayBeAwaited(group))
+                        && (topic().hasMovedKeys() || world.mayBeAwaited(group))
                         && !visible().isEmpty()) {
                     last = popAfterMove(max, invisibleMinutes);
                 }
