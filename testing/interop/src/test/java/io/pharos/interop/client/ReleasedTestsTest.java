@@ -44,7 +44,13 @@ class ReleasedTestsTest {
                     "io.pharos.spring.DeclarationsTest#declarationMovesNoKeys",
                     "A used topic kept fewer queues than declared, unlike on 1.1.0.",
                     "io.pharos.spring.DeclarationsTest#stoppedBrokerDelaysOnlyWhatIsMissing",
-                    "One broker group that was down kept an application with a new topic from starting."));
+                    "One broker group that was down kept an application with a new topic from starting."),
+            PreviousBuild.RELEASE_1_1_0,
+            Map.of(
+                    "io.pharos.spring.DeclarationsTest#stoppedBrokerDelaysOnlyWhatIsMissing",
+                    "One broker group that was down kept an application with a new topic from starting.",
+                    "io.pharos.spring.TransactionTableTest#errorThatIsCaughtDuringTheCommitDeliversNothing",
+                    "A commit returned normally, although the database had aborted it and its message was dropped."));
 
     private static final Pattern INTERNAL = Pattern.compile("import io\\.pharos\\.(client|spring)\\.internal\\.");
 
@@ -64,7 +70,9 @@ class ReleasedTestsTest {
         "RELEASE_1_3_0, client, client",
         "RELEASE_1_3_0, spring-boot-starter, spring",
         "RELEASE_1_2_0, client, client",
-        "RELEASE_1_2_0, spring-boot-starter, spring"
+        "RELEASE_1_2_0, spring-boot-starter, spring",
+        "RELEASE_1_1_0, client, client",
+        "RELEASE_1_1_0, spring-boot-starter, spring"
     })
     void testsThatWereEditedSinceAnEarlierReleasePassAsReleased(PreviousBuild release, String module, String subpackage)
             throws Exception {
