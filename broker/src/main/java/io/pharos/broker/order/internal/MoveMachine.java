@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * CUT      each group that gives or gets keys has cut            record the ends of the queues: OPEN, or SETTLED if no late message is awaited
  * OPEN     each such group has opened                            publish the slots
  * OPEN     the old routes have expired, or transactions ended    record the late ends: SETTLED
+ * OPEN     a queue with keys is closed, and transactions ended   the same
  * SETTLED  all peers have settled, this master leads, and the    begin the next step of {@link WantedSlots}: CUT
  *          keys belong elsewhere
  * SETTLED  the same, and sends need first slots or one formula   record them: CUT

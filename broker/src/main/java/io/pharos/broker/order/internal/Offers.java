@@ -64,11 +64,16 @@ public final class Offers implements MasterService {
         return Duration.ofSeconds(context.config().get().get(BrokerKeys.PERMISSION_GRACE_SECONDS));
     }
 
-    /** How long a step lasts from its start. A transaction that is younger than the step does not prolong it. */
+    /** How long a step lasts from its start. */
     Duration stepTime(String topic) {
         return table.latest(topic).move().kind() == SlotMove.Kind.TRANSACTIONS
-                ? Collections.min(List.of(routeLifetime(), oldestTransaction.apply(topic)))
+                ? transactionTime(topic)
                 : routeLifetime();
+    }
+
+    /** The same if it does not wait for routes. A transaction that is younger than the step does not prolong it. */
+    Duration transactionTime(String topic) {
+        return Collections.min(List.of(routeLifetime(), oldestTransaction.apply(topic)));
     }
 
     /** Finds the topics with keys that are read in order, and forgets former producers. May read from disk. */

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -227,6 +228,16 @@ public final class SlotExchange {
         MoveMachine.Step step = machine.stepFor(cut, round.answers(), offers.stepTime(topic), now());
         if (step == MoveMachine.Step.ADVANCE) {
             log.advance(topic, cut);
+        } else if (cut.phase() == GetSlots.Phase.OPEN) {
+            return withFences(topic, cut, round, machine, fenced -> {
+                // Sends that name their key would fail for the rest of the step, and the others lose their order
+                // anyway.
+                if (fenced.hasClosedQueues()
+                        && machine.stepFor(cut, round.answers(), offers.transactionTime(topic), now())
+                                == MoveMachine.Step.ADVANCE) {
+                    log.advance(topic, cut);
+                }
+            });
         }
         // Slots that a command has ended, as for the way back to Apache RocketMQ, return only after its fence.
         boolean staysEnded = !slots.isFixed()
@@ -234,14 +245,19 @@ public final class SlotExchange {
                 && round.route().queues().stream().anyMatch(queues -> !round.isWritable(queues.brokerName()));
         return step != MoveMachine.Step.PLAN || staysEnded
                 ? CompletableFuture.completedFuture(null)
-                : peers.abandoned(topic, slots, round.route(), broker -> isAbleToStore(broker, topic, round))
-                        .thenAcceptAsync(
-                                abandoned -> machine.plan(
-                                                wanted(topic, cut, round, abandoned, machine),
-                                                now(),
-                                                context.clock().wallMillis())
-                                        .ifPresent(move -> log.begin(topic, move)),
-                                worker);
+                : withFences(
+                        topic,
+                        cut,
+                        round,
+                        machine,
+                        fenced -> machine.plan(fenced, now(), context.clock().wallMillis())
+                                .ifPresent(move -> log.begin(topic, move)));
+    }
+
+    private CompletableFuture<Void> withFences(
+            String topic, Cut cut, SlotPeers.Round round, MoveMachine machine, Consumer<WantedSlots> step) {
+        return peers.abandoned(topic, cut.move().to(), round.route(), broker -> isAbleToStore(broker, topic, round))
+                .thenAcceptAsync(abandoned -> step.accept(wanted(topic, cut, round, abandoned, machine)), worker);
     }
 
     private boolean isAbleToStore(String broker, String topic, SlotPeers.Round round) {

@@ -106,6 +106,14 @@ public record WantedSlots(
         return offer.isKnown() ? Math.min(routed, offer.queues()) : routed;
     }
 
+    /** Whether an operator has closed a queue that has keys, whose sends fail until the next move. */
+    public boolean hasClosedQueues() {
+        return offers.entrySet().stream()
+                .filter(offer -> offer.getValue().isKnown())
+                .anyMatch(offer -> current.queuesUsedOn(offer.getKey())
+                        > (isClosed(offer.getKey()) ? 0 : offer.getValue().queues()));
+    }
+
     /** The positive number of queues that are to have keys, by broker group. */
     public SortedMap<String, Integer> queues() {
         SortedMap<String, Integer> queues = new TreeMap<>();
