@@ -40,6 +40,10 @@ public final class Retries {
         backoff = minutes;
     }
 
+    public List<Integer> backoff() {
+        return backoff;
+    }
+
     /** Whether no retry waits. */
     public boolean isEmpty() {
         return waiting.isEmpty();

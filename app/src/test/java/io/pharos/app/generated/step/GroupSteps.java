@@ -22,6 +22,10 @@ import java.util.stream.Collectors;
 public final class GroupSteps {
     private GroupSteps() {}
 
+    static String delaysOf(List<Integer> backoff) {
+        return backoff.stream().map(minutes -> minutes + "m").collect(Collectors.joining(","));
+    }
+
     /** A change of a group that exists, while all broker groups run. */
     private interface Change extends Step {
         @Override
@@ -57,9 +61,7 @@ public final class GroupSteps {
         }
 
         private String delays() {
-            return backoff.isEmpty()
-                    ? "default"
-                    : backoff.stream().map(minutes -> minutes + "m").collect(Collectors.joining(","));
+            return backoff.isEmpty() ? "default" : delaysOf(backoff);
         }
 
         @Override

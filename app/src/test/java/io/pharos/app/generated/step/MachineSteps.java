@@ -2,11 +2,15 @@ package io.pharos.app.generated.step;
 
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
+import io.pharos.app.generated.cluster.Outage;
 import io.pharos.app.generated.cluster.Settings;
 import io.pharos.app.generated.model.Group;
 import io.pharos.app.generated.model.Model;
 import io.pharos.app.generated.model.Queue;
 import io.pharos.app.generated.model.QueueRef;
+import io.pharos.protocol.internal.backoff.RetryBackoff;
+import java.util.HashMap;
+import java.util.Map;
 
 /** What happens to clocks and servers. */
 public final class MachineSteps {
@@ -97,12 +101,14 @@ public final class MachineSteps {
             CatalogSteps.awaitCatchUp(world);
             world.repeatMissedCommands();
             for (Group group : world.model.groups()) {
-                World.succeed(new GroupAdmin(world.admin())
-                        .create(
-                                Scope.ALL,
-                                group.name(),
-                                group.maxRetries(),
-                                KeySteps.attributesOf(group.keyLimit(), group.maxRun())));
+                Map<String, String> attributes = new HashMap<>(KeySteps.attributesOf(group.keyLimit(), group.maxRun()));
+                if (!group.retries().backoff().isEmpty()) {
+                    attributes.put(
+                            RetryBackoff.ATTRIBUTE,
+                            GroupSteps.delaysOf(group.retries().backoff()));
+                }
+                World.succeed(
+                        new GroupAdmin(world.admin()).create(Scope.ALL, group.name(), group.maxRetries(), attributes));
             }
             world.reconnect();
             world.settle();
@@ -124,6 +130,11 @@ public final class MachineSteps {
 
         @Override
         public void run(World world) {
+            // With a name server down, a group that has not reached its peer since that one's restart counts as cut
+            // off.
+            if (world.cluster.outage() == Outage.NAME_SERVER) {
+                CatalogSteps.awaitCatchUp(world);
+            }
             world.cluster.stop(broker);
         }
     }
