@@ -14,6 +14,9 @@ public final class Member {
     /** Where a polling consumer was moved back. It may still commit its old offset, so each connection is checked. */
     private final Set<QueueRef> movedBack = new HashSet<>();
 
+    /** Where its client has yet to follow a reset, and so still has the earlier offset. */
+    private final Set<QueueRef> reset = new HashSet<>();
+
     /** The queues that it has taken over while pops had left unfinished messages there. */
     private final Set<QueueRef> afterPops = new HashSet<>();
 
@@ -39,6 +42,7 @@ public final class Member {
 
     /** The consumer takes a queue over, or seeks in it. */
     public void startAt(QueueRef queue, long offset) {
+        reset.remove(queue);
         cursors.put(queue, new Cursor(offset, false));
     }
 
@@ -131,7 +135,11 @@ public final class Member {
         if (afterPops.contains(queue)) {
             release(queue);
         }
-        cursors.computeIfPresent(queue, (same, cursor) -> cursor.next() > end ? new Cursor(end, true) : cursor);
+        cursors.computeIfPresent(
+                queue,
+                (same, cursor) -> cursor.next() > end || reset.contains(queue)
+                        ? new Cursor(Math.min(cursor.next(), end), true)
+                        : cursor);
     }
 
     /** The consumer keeps its offsets, although a later group of that name has other messages. */
@@ -144,6 +152,7 @@ public final class Member {
 
     /** Running consumers follow a reset. */
     void reset(QueueRef queue, long offset) {
+        reset.add(queue);
         afterPops.remove(queue);
         cursors.computeIfPresent(queue, (same, cursor) -> new Cursor(offset, false));
     }
