@@ -217,6 +217,9 @@ public final class Operator {
 
     private void restart(ServerNode<?> node) {
         history.note("stop " + node);
+        if (Site.isMaster(node)) {
+            history.stops.add(new History.Stop(Site.groupOf(node), history.now()));
+        }
         try {
             node.stop();
         } catch (IllegalStateException killedMeanwhile) {

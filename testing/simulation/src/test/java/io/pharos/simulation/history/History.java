@@ -23,6 +23,7 @@ public final class History {
     public final List<Command> commands = new ArrayList<>();
     public final List<Admission> admissions = new ArrayList<>();
     public final List<Rewind> rewinds = new ArrayList<>();
+    public final List<Stop> stops = new ArrayList<>();
     public final List<Code> codes = new ArrayList<>();
     public final List<ClockJump> clockJumps = new ArrayList<>();
 
@@ -42,6 +43,9 @@ public final class History {
 
     /** A broker has gone back to a snapshot. */
     public record Rewind(String server, String group, double snapshotTime, double time) {}
+
+    /** The operator has stopped a broker group's master, because a command has asked for its restart. */
+    public record Stop(String group, double time) {}
 
     /** Seconds since the start of the run. */
     public double now() {

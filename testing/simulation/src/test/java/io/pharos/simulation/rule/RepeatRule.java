@@ -167,6 +167,13 @@ public final class RepeatRule {
                 outage -> outage.concerns(reading.way == Subscription.Way.HTTP ? any -> true : stores))) {
             return Excuse.COMMIT_LOST;
         }
+        if (history.stops.stream()
+                .anyMatch(stop -> stores.test(stop.group())
+                        && !conditions.isElected(stop.group())
+                        && stop.time() >= from
+                        && stop.time() <= committed)) {
+            return Excuse.COMMIT_LOST;
+        }
         if (mayRebalance(reading, earlier, committed)) {
             return Excuse.REBALANCED;
         }
