@@ -170,7 +170,7 @@ public final class RepeatRule {
         if (history.stops.stream()
                 .anyMatch(stop -> stores.test(stop.group())
                         && !conditions.isElected(stop.group())
-                        && stop.time() >= from
+                        && stop.time() >= from - Conditions.NOTICE_SECONDS
                         && stop.time() <= committed)) {
             return Excuse.COMMIT_LOST;
         }
