@@ -67,6 +67,7 @@ final class CatalogExchange {
     private volatile Pending pending = new Pending(List.of(), List.of(), false);
     private volatile long[] noteMillis = {};
     private volatile Set<Key> outdatedUsers = Set.of();
+    private volatile Set<Key> withheldByNextMaster = Set.of();
     private volatile boolean isAlone;
     private volatile boolean lacksDefaultRetention;
 
@@ -125,6 +126,11 @@ final class CatalogExchange {
 
     CatalogStatus status() {
         return status;
+    }
+
+    /** A replica holds the requests for a master during an election, and may then serve them itself, before its next round. */
+    Set<Key> withheldByNextMaster() {
+        return withheldByNextMaster;
     }
 
     ServedNames served() {
@@ -234,6 +240,7 @@ final class CatalogExchange {
             }
         }
         publish(cause == Cause.PREPARATION || sources.isMaster(), masters, reached);
+        withheldByNextMaster = hasOtherMaster || !sources.isElected() ? Set.of() : backlog.withheld(true);
         advance(before -> before.finished(listing.hasAny(), cause != Cause.TIMER, beganNanos));
     }
 

@@ -366,6 +366,10 @@ public final class CatalogService implements StoreIdentity.Listener {
             if (!withheld.isEmpty()) {
                 requireCurrent(withheld, descriptor, request, sender.credential());
             }
+            Set<Key> withheldNext = exchange.withheldByNextMaster();
+            if (!withheldNext.isEmpty() && descriptor.servedBy() != RequestDescriptor.ServedBy.ANY_REPLICA) {
+                requireCurrent(withheldNext, descriptor, request, sender.credential());
+            }
             if (exchange.served().isRecording()) {
                 // Reading a topic adds nothing that its deletion would destroy.
                 subjectsOf(descriptor, request)

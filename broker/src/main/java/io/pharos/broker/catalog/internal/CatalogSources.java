@@ -4,6 +4,7 @@ import io.pharos.broker.access.internal.UserFields;
 import io.pharos.broker.cluster.internal.ClusterClient;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.broker.config.internal.ReplicationKeys;
 import io.pharos.broker.feature.internal.FeatureContext;
 import io.pharos.broker.group.Groups;
 import io.pharos.broker.quota.internal.QuotaTable;
@@ -41,6 +42,10 @@ public record CatalogSources(
 
     long nowNanos() {
         return context.clock().monotonicNanos();
+    }
+
+    boolean isElected() {
+        return context.config().get().get(ReplicationKeys.CONTROLLER_MODE);
     }
 
     boolean isMaster() {
