@@ -92,7 +92,9 @@ public final class Barriers {
     long limitInQueueOrder(GroupQueue queue, long from, long to) {
         Verdict verdict = verdicts.get(new Reader(queue.topic(), queue.group()));
         long limit = limit(queue, from, to);
-        return verdict == null ? limit : Math.min(limit, Math.max(from, verdict.firstHeldOffset(queue.queueId())));
+        return verdict == null
+                ? limit
+                : Math.min(limit, Math.max(from, verdict.firstHeldOffset(new Place(ownName, queue.queueId()))));
     }
 
     /** A closed barrier is watched from now on. If a reader waits for it, here or at a peer, it is checked often. */

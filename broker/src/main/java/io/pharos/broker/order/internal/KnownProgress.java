@@ -31,16 +31,9 @@ record KnownProgress(String topic, String group, List<Report> reports, List<Stuc
             return queueId < stages.size() ? stages.get(queueId) : 2 * version + 1;
         }
 
-        boolean hasFinished(StuckKey key) {
-            return stageOf(key.queueId()) >= key.stage() && ownKeys.stream().noneMatch(key::isSameAs);
-        }
-
-        /** A consumer that pulls stops at the first move that holds a key, so it could never reach the stage that releases it. */
-        StuckKey withoutFinishedMoves(StuckKey key) {
-            long finished = (stageOf(key.queueId()) - 1) / 2;
-            return finished <= key.version() || ownKeys.stream().anyMatch(key::isSameAs)
-                    ? key
-                    : new StuckKey(key.broker(), key.queueId(), key.hash(), finished, key.stage());
+        /** Whether the key's queue has none of its messages left up to a stage. */
+        boolean hasFinished(StuckKey key, long stage) {
+            return stageOf(key.queueId()) >= stage && ownKeys.stream().noneMatch(key::isSameAs);
         }
     }
 
@@ -58,14 +51,11 @@ record KnownProgress(String topic, String group, List<Report> reports, List<Stuc
         Stream.concat(reports.stream(), fresh.stream()).forEach(report -> latest.put(report.broker, report));
         Map<StuckKey, StuckKey> keys = new LinkedHashMap<>();
         Stream.concat(stuck.stream(), named)
-                .map(key -> Optional.ofNullable(latest.get(key.broker()))
-                        .map(report -> report.withoutFinishedMoves(key))
-                        .orElse(key))
                 .forEach(key ->
                         keys.merge(key.at(0), key, BinaryOperator.maxBy(Comparator.comparingLong(StuckKey::stage))));
         keys.values()
-                .removeIf(isReleased.or(key ->
-                        Stream.ofNullable(latest.get(key.broker())).anyMatch(report -> report.hasFinished(key))));
+                .removeIf(isReleased.or(key -> Stream.ofNullable(latest.get(key.broker()))
+                        .anyMatch(report -> report.hasFinished(key, key.stage()))));
         return new KnownProgress(topic, group, List.copyOf(latest.values()), List.copyOf(keys.values()));
     }
 

@@ -3,6 +3,7 @@ package io.pharos.broker.order.internal;
 import io.pharos.broker.queue.internal.HeldKeys;
 import io.pharos.protocol.internal.order.ExchangeSlots.StuckKey;
 import io.pharos.protocol.internal.order.ReleaseSlots;
+import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots.Place;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ final class Verdict implements HeldKeys {
     private final Predicate<String> isAbsent;
     private final Map<Barrier, Optional<Place>> blockers = new ConcurrentHashMap<>();
 
+    private final Map<Place, Long> firstHeldVersions = new ConcurrentHashMap<>();
     private volatile @Nullable Map<Long, Long> heldFrom;
 
     private record Barrier(Place queue, long version) {}
@@ -122,8 +124,27 @@ final class Verdict implements HeldKeys {
     /** The first move whose messages wait for a stuck key. */
     private Optional<Cut> firstWaitFor(StuckKey key) {
         return table.of(progress.topic()).stream()
-                .filter(cut -> cut.version() > key.version() && waitsFor(new Place(key.broker(), key.queueId()), cut))
+                .filter(cut -> cut.version() > key.version() && waitsFor(placeOf(key), cut) && !hasPassed(key, cut))
                 .findFirst();
+    }
+
+    /** A consumer that pulls stops at the first move that holds a key, so each move releases the key by itself. */
+    private boolean hasPassed(StuckKey key, Cut cut) {
+        return progress.reportOf(key.broker())
+                .filter(report -> report.hasFinished(key, 2 * cut.version()))
+                .filter(report -> report.stageOf(key.queueId()) > 2 * cut.version()
+                        || !getsLateMessages(placeOf(key), cut.move()))
+                .isPresent();
+    }
+
+    private static boolean getsLateMessages(Place queue, SlotMove move) {
+        return move.waitsForRoutes()
+                && move.to().places().stream()
+                        .anyMatch(target -> move.lateSourcesOf(target).contains(queue));
+    }
+
+    private static Place placeOf(StuckKey key) {
+        return new Place(key.broker(), key.queueId());
     }
 
     /** The stuck keys for which the messages of a later move wait. */
@@ -145,12 +166,19 @@ final class Verdict implements HeldKeys {
         return known;
     }
 
-    /** The offset of a queue from which on its messages may have held keys. */
-    long firstHeldOffset(int queueId) {
-        long version = heldFrom().values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    /** The offset of a queue from which on its messages may have held keys. A reader cannot overtake those of the same queue. */
+    long firstHeldOffset(Place queue) {
+        long version = firstHeldVersions.computeIfAbsent(
+                queue,
+                same -> progress.stuck().stream()
+                        .filter(key -> !placeOf(key).equals(queue))
+                        .flatMap(key -> firstWaitFor(key).stream())
+                        .mapToLong(Cut::version)
+                        .min()
+                        .orElse(Long.MAX_VALUE));
         return table.of(progress.topic()).stream()
-                .filter(cut -> cut.version() >= version && cut.isTarget(queueId))
-                .mapToLong(cut -> cut.endOf(queueId))
+                .filter(cut -> cut.version() >= version && cut.isTarget(queue.queueId()))
+                .mapToLong(cut -> cut.endOf(queue.queueId()))
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
     }

@@ -50,7 +50,11 @@ class BarriersTest {
     /** Returns whether held keys are released. */
     private boolean report(Barriers barriers, Map<String, List<Long>> stages, StuckKey... stuck) {
         List<KnownProgress.Report> reports = new ArrayList<>();
-        reports.add(new KnownProgress.Report("b", 2, List.of(), List.of()));
+        reports.add(new KnownProgress.Report(
+                "b",
+                2,
+                List.of(),
+                Stream.of(stuck).filter(key -> key.broker().equals("b")).toList()));
         stages.forEach((broker, own) -> reports.add(new KnownProgress.Report(broker, 2, own, List.of(stuck))));
         return barriers.update("orders", "billing", reports, Stream.of(stuck), absent::contains);
     }
@@ -110,8 +114,9 @@ class BarriersTest {
     void stuckKeyIsHeldOnlyFromTheFirstMoveBeforeWhichItsQueueIsUnfinished() {
         Slots back = Slots.of(Map.of("a", 1, "b", 1), true).after(MOVE.to(), 3);
         Slots again = Slots.of(Map.of("b", 1), true).after(back, 4);
-        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
-        apply(Cut.of(new SlotMove(MOVE.to(), back, false, List.of()), "b", List.of(15L))
+        apply(Cut.of(new SlotMove(BEFORE, MOVE.to(), true, List.of()), "b", List.of(10L))
+                .opened(List.of(10L)));
+        apply(Cut.of(new SlotMove(MOVE.to(), back, true, List.of()), "b", List.of(15L))
                 .opened(List.of(15L)));
         apply(Cut.of(new SlotMove(back, again, false, List.of()), "b", List.of(20L))
                 .opened(List.of(20L)));
@@ -124,10 +129,22 @@ class BarriersTest {
                 .as("while late messages are left")
                 .isEqualTo(10);
 
-        assertThat(report(barriers, Map.of("a", List.of(2 * back.version() + 1))))
-                .isTrue();
+        // The move back brings no late message into that queue.
+        assertThat(report(barriers, Map.of("a", List.of(2 * back.version())))).isTrue();
         assertThat(barriers.limitInQueueOrder(QUEUE, 0, 30)).isEqualTo(20);
+        assertThat(barriers.heldKeys("orders", "billing").contains(77, 0, 15)).isFalse();
         assertThat(barriers.heldKeys("orders", "billing").contains(77, 0, 20)).isTrue();
+    }
+
+    @Test
+    void pullDoesNotWaitForAKeyThatIsStuckInItsOwnQueue() {
+        apply(Cut.of(MOVE, "b", List.of(10L)).opened(List.of(10L)));
+        Barriers barriers = new Barriers(table, "b", clockAtMove());
+
+        report(barriers, Map.of("a", List.of(FINISHED)), new StuckKey("b", 0, 77, 0, Long.MAX_VALUE));
+
+        assertThat(barriers.heldKeys("orders", "billing").contains(77, 0, 10)).isTrue();
+        assertThat(barriers.limitInQueueOrder(QUEUE, 0, 30)).isEqualTo(30);
     }
 
     @Test
