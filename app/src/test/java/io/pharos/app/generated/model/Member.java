@@ -46,6 +46,12 @@ public final class Member {
         cursors.put(queue, new Cursor(offset, false));
     }
 
+    /** The broker goes on checking the connections of a consumer that it has moved back. */
+    public void seek(QueueRef queue, long offset) {
+        afterPops.remove(queue);
+        startAt(queue, offset);
+    }
+
     /** The consumer takes a queue over at its group's offset. */
     public void takeOver(Queue queue, long offset) {
         startAt(queue.ref(), offset);

@@ -169,8 +169,7 @@ public final class PullSteps {
             Member owner = owner(world, world.model.group(group), member, target);
             long offset = target.end() * percent / 100;
             world.client(owner).seek(queue, offset);
-            owner.release(queue);
-            owner.startAt(queue, offset);
+            owner.seek(queue, offset);
             pull(world, world.model.group(group), member, target, 1);
         }
     }
