@@ -40,8 +40,9 @@ public record TimerRule(History history, Conditions conditions, Excuses excuses)
             return Finding.Kind.ENDED_TIMER_ARRIVED;
         }
         boolean mayBeCancelled = deadline.hasFailedCancellation || Boolean.TRUE.equals(deadline.cancelled);
-        boolean mayBeReplaced =
-                next != null && (!isOneAttempt(next) || next.receipt.replaced() || wasHandedOver(version));
+        // A handover of either timer can bring both into one broker group.
+        boolean mayBeReplaced = next != null
+                && (!isOneAttempt(next) || next.receipt.replaced() || wasHandedOver(version) || wasHandedOver(next));
         return hasArrived || mayBeCancelled || mayBeReplaced ? null : Finding.Kind.TIMER_LOST;
     }
 
