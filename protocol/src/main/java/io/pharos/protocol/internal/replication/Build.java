@@ -44,6 +44,9 @@ public record Build(String version, int featureLevel) {
     /** Raise it for each release that adds a kind of replicated state. docs/operations/upgrade.md lists the levels. */
     public static final int MAX_LEVEL = 8;
 
+    /** The level that Pharos 1.5 supports. No earlier release supports it. */
+    private static final int OLDEST_SUPPORTED_LEVEL = 8;
+
     public static final String VERSION_KEY = "pharosVersion";
     public static final String LEVEL_KEY = "pharosFeatureLevel";
 
@@ -74,6 +77,19 @@ public record Build(String version, int featureLevel) {
             throw new UncheckedIOException("the jar of pharos-protocol is unreadable", failure);
         }
         return build.getProperty("version", "unpackaged");
+    }
+
+    /**
+     * Returns whether this release works with a Pharos server of that build, which must be 1.5 or later. Do not call it
+     * for a server of Apache RocketMQ, which reports no build.
+     */
+    public boolean isSupported() {
+        return featureLevel >= OLDEST_SUPPORTED_LEVEL;
+    }
+
+    /** Returns the remedy for a server whose build is not {@linkplain #isSupported supported}. */
+    public static String upgradePath() {
+        return "upgrade every server to Pharos 1.5 first, or stop the cluster and start this release on its data";
     }
 
     /** Writes the trailing fields of a body. */

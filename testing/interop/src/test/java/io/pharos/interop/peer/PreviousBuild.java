@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 
 /** An earlier release. It is built from the git history once, and its jars stay in {@code ~/.cache/pharos-releases}. */
 public enum PreviousBuild {
-    LAST_RELEASE("928a4ce2"),
+    /** Pharos 1.5.0. */
+    LAST_RELEASE("92d952c10"),
+    /** Its clients work with this release, and its servers are refused. */
+    RELEASE_1_4_0("928a4ce2"),
     /** Has the faults that the programs with Apache RocketMQ's clients must find. */
     RELEASE_1_1_0("419cbb6c"),
     /** Has faults where two delivery features meet. */
