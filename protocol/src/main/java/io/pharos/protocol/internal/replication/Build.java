@@ -89,7 +89,7 @@ public record Build(String version, int featureLevel) {
 
     /** Returns the remedy for a server whose build is not {@linkplain #isSupported supported}. */
     public static String upgradePath() {
-        return "upgrade every server to Pharos 1.5 first, or stop the cluster and start this release on its data";
+        return "upgrade every server to Pharos 1.5 first, or stop the cluster and start the new release on its data";
     }
 
     /** Writes the trailing fields of a body. */
