@@ -64,8 +64,7 @@
     <!-- A test JVM runs much code a few times, so it compiles early, and only with the quick compiler. -->
     <test.jvm.options>-Xms256m -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m
       -XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30
-      -XX:Tier3CompileThreshold=600 -XX:Tier3BackEdgeThreshold=5000 -XX:ReservedCodeCacheSize=240m
-      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${test.jvm.opens}</test.jvm.options>
+      -XX:Tier3CompileThreshold=600 -XX:Tier3BackEdgeThreshold=5000 -XX:ReservedCodeCacheSize=240m ${test.jvm.opens}</test.jvm.options>
     <!-- For a module whose tests need a package of the JDK that the launcher opens. -->
     <test.jvm.opens></test.jvm.opens>
     <!-- For a module whose tests must not see an artifact that it compiles against. -->
@@ -76,7 +75,6 @@
     <errorprone.options>-Xplugin:ErrorProne -Xep:UnnamedVariable:OFF -Xep:MixedMutabilityReturnType:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*|${unchecked.files}</errorprone.options>
     <rocketmq.version>5.5.0</rocketmq.version>
 
-    <aircompressor.version>3.18</aircompressor.version>
     <amqp-client.version>5.39.0</amqp-client.version>
     <jedis.version>8.0.2</jedis.version>
     <jnats.version>2.27.0</jnats.version>
@@ -95,7 +93,6 @@
     <!-- From 1.10 on, jqwik has a usage clause that excludes coding agents, which work on this project. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- Users of pharos-junit must not be forced from JUnit 5 to 6. -->
     <junit.version>5.14.5</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <pulsar.version>4.2.4</pulsar.version>
@@ -306,11 +303,6 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.airlift</groupId>
-        <artifactId>aircompressor-v3</artifactId>
-        <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>

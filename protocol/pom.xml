@@ -25,10 +25,6 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.airlift</groupId>
-      <artifactId>aircompressor-v3</artifactId>
-    </dependency>
     <!-- Gradle refuses it beside org.lz4:lz4-java, which other clients bring. See Lz4Blocks. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>

@@ -5,10 +5,12 @@ import io.pharos.client.error.PharosException;
 import io.pharos.client.error.UnavailableException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Turns futures into blocking calls with the client's exceptions. */
 public final class Futures {
@@ -40,12 +42,21 @@ public final class Futures {
 
     public static PharosException typed(Throwable failure) {
         Throwable cause = unwrap(failure);
-        return cause instanceof PharosException known
-                ? known
-                : new UnavailableException(
-                        cause.getMessage()
+        if (cause instanceof PharosException known) {
+            return known;
+        }
+        return new UnavailableException(
+                isLibraryFailure(cause)
+                        ? "a library of this application cannot be loaded; check its dependencies and JVM options: "
+                                + cause
+                        : cause.getMessage()
                                 + "; check that the broker is running and its advertised address is reachable",
-                        cause);
+                cause);
+    }
+
+    private static boolean isLibraryFailure(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof LinkageError || cause instanceof IllegalCallerException);
     }
 
     public static CompletableFuture<Void> all(Collection<? extends CompletableFuture<?>> futures) {

@@ -24,7 +24,8 @@ interface Lz4Blocks {
     static Lz4Blocks fastest() {
         try {
             return new NativeLz4Blocks();
-        } catch (LinkageError absent) {
+        } catch (LinkageError | AssertionError unavailable) {
+            // lz4-java is absent, or its native code does not load.
             return new JavaLz4Blocks();
         }
     }

@@ -7,11 +7,14 @@ import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 
-/** LZ4 blocks by lz4-java, which uses native code where it can. */
+/**
+ * LZ4 blocks by the native code of lz4-java. Its {@code fastestInstance} is avoided: in older releases, that uses
+ * {@code sun.misc.Unsafe} under any class loader but the system's, such as Spring Boot's.
+ */
 final class NativeLz4Blocks implements Lz4Blocks {
-    private final LZ4Compressor compressor = LZ4Factory.fastestInstance().fastCompressor();
+    private final LZ4Compressor compressor = LZ4Factory.nativeInstance().fastCompressor();
     private final LZ4SafeDecompressor decompressor =
-            LZ4Factory.fastestInstance().safeDecompressor();
+            LZ4Factory.nativeInstance().safeDecompressor();
 
     @Override
     public int compress(ByteBuffer source, int at, int length, ByteBuffer target, int targetAt) {

@@ -28,6 +28,11 @@ public final class ZstdLibrary {
     public static void load(Path fallback) {
         try {
             Native.load();
+        } catch (IllegalCallerException denied) {
+            throw new IllegalStateException(
+                    "the Zstandard library cannot be loaded, because native access is denied;"
+                            + " set the JVM option --enable-native-access=ALL-UNNAMED",
+                    denied);
         } catch (LinkageError failure) {
             for (Path directory : List.of(fallback, Path.of(System.getProperty("user.home")))) {
                 try {
