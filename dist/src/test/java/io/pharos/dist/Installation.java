@@ -15,9 +15,8 @@ import java.util.stream.Stream;
 
 /** The archive, installed as docs/start/install.md describes but under a temporary root. Pharos never runs as root. */
 final class Installation implements AutoCloseable {
-    /** The optimizing compiler and bytecode verification only slow down these short-lived processes. */
-    private static final String QUICK_START =
-            "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+    /** The optimizing compiler only slows down these short-lived processes. */
+    private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
     private static final String NAME = "pharos-" + System.getProperty("pharos.version");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -36,7 +36,11 @@ enum Transport {
 
     EventLoopGroup newGroup(String name, int threads) {
         ThreadFactory factory = new DefaultThreadFactory(name, true);
-        return this == EPOLL ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        // In one expression, the verifier would load the common superclass of both, which Netty 4.1 lacks.
+        if (this == EPOLL) {
+            return new EpollEventLoopGroup(threads, factory);
+        }
+        return new NioEventLoopGroup(threads, factory);
     }
 
     Class<? extends ServerChannel> serverChannel() {

@@ -20,17 +20,26 @@ import java.util.stream.Stream;
  */
 public final class ChildJvm implements AutoCloseable {
     /**
-     * The optimizing compiler, bytecode verification and the relocation of class archives only slow down these short-lived
-     * processes. Huge pages save CPU time in a virtual machine, and only Linux has them.
+     * Options that change only the speed of a program. The optimizing compiler and the relocation of class archives slow
+     * down these short-lived processes. Huge pages save CPU time in a virtual machine, and only Linux has them.
      */
     static final List<String> QUICK_START = List.of(
             "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-XX:ArchiveRelocationMode=0",
             "-XX:+UseTransparentHugePages",
             "-Xlog:pagesize=off");
+
+    /**
+     * The same without the bytecode verifier, for Maven and for the servers and peers of a test. Never use it for a user's
+     * program: the verifier loads classes, so a program may start without it and fail with it.
+     */
+    static final List<String> UNVERIFIED_START = Stream.concat(
+                    QUICK_START.stream(), Stream.of("-XX:-BytecodeVerificationRemote"))
+            .toList();
+
+    private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -67,8 +76,8 @@ public final class ChildJvm implements AutoCloseable {
 
     static ChildJvm start(Launch launch, boolean outputToFile) {
         List<String> line = new ArrayList<>(launch.prefix());
-        line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        line.addAll(QUICK_START);
+        line.add(JAVA);
+        line.addAll(UNVERIFIED_START);
         line.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));
         line.addAll(List.of("-Duser.home=" + launch.directory(), "-Drocketmq.home.dir=" + launch.directory()));
         line.add("-Djava.io.tmpdir=" + launch.directory());
@@ -76,6 +85,16 @@ public final class ChildJvm implements AutoCloseable {
         line.addAll(List.of("-cp", launch.classpath(), launch.mainClass()));
         line.addAll(launch.arguments());
         return start(launch.directory(), line, outputToFile);
+    }
+
+    /** Starts an executable jar as a user does. */
+    static ChildJvm startJar(Path directory, Path jar, List<String> arguments) {
+        List<String> line = new ArrayList<>(List.of(JAVA));
+        line.addAll(QUICK_START);
+        line.addAll(List.of("-XX:+UseSerialGC", "-Xmx256m", "-Duser.home=" + directory, "-Djava.io.tmpdir=" + directory));
+        line.addAll(List.of("-jar", jar.toString()));
+        line.addAll(arguments);
+        return start(directory, line, true);
     }
 
     /** Starts a command that becomes a Java process. */

@@ -153,14 +153,7 @@ public final class Lab implements AutoCloseable {
 
     /** Starts an application from its executable jar. */
     public ChildJvm springBoot(Path jar, List<String> arguments) {
-        ChildJvm child = ChildJvm.start(
-                new ChildJvm.Launch(
-                        home("spring-boot"),
-                        jar.toString(),
-                        List.of("-Xmx256m"),
-                        "org.springframework.boot.loader.launch.JarLauncher",
-                        arguments),
-                true);
+        ChildJvm child = ChildJvm.startJar(home("spring-boot"), jar, arguments);
         return keep(child, child::close);
     }
 

@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  */
 public final class OutsideProject implements AutoCloseable {
     private static final String VERSION = System.getProperty("pharos.version");
-    private static final List<String> MODULES = List.of(
+
+    /** The modules that an application can depend on, directly or not. */
+    public static final List<String> MODULES = List.of(
             "base",
             "protocol",
             "remoting",
@@ -32,6 +34,7 @@ public final class OutsideProject implements AutoCloseable {
             "junit",
             "spring-boot-starter",
             "spring-boot-test");
+
     public static final Path REPOSITORY =
             Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
 
@@ -53,7 +56,7 @@ public final class OutsideProject implements AutoCloseable {
         for (String module : MODULES) {
             String artifact = "pharos-" + module;
             Files.copy(
-                    Path.of("../..", module, "target", artifact + "-" + VERSION + ".jar"),
+                    jarOf(module),
                     install(artifact, Path.of("../..", module)).resolve(artifact + "-" + version + ".jar"));
         }
         Files.createDirectories(directory);
@@ -63,6 +66,11 @@ public final class OutsideProject implements AutoCloseable {
             }
         }
         copyPom(source, directory.resolve("pom.xml"));
+    }
+
+    /** The jar of one of the {@link #MODULES}. */
+    public static Path jarOf(String module) {
+        return Path.of("../..", module, "target", "pharos-" + module + "-" + VERSION + ".jar");
     }
 
     private Path install(String artifact, Path module) throws IOException {
@@ -88,7 +96,6 @@ public final class OutsideProject implements AutoCloseable {
 
     /** Runs Maven, expects success, and returns its output. */
     public String build(String... arguments) throws IOException, InterruptedException {
-        String quickStart = String.join(" ", ChildJvm.QUICK_START) + " -XX:+UseSerialGC";
         List<String> command = new ArrayList<>(List.of(
                 "mvn",
                 "-B",
@@ -96,14 +103,14 @@ public final class OutsideProject implements AutoCloseable {
                 "-Dmaven.repo.local=" + REPOSITORY,
                 // Other tests may download the same files.
                 "-Daether.connector.resumeDownloads=false",
-                "-DargLine=" + quickStart + " -Drocketmq.log.root=target"));
+                "-DargLine=" + String.join(" ", ChildJvm.QUICK_START) + " -XX:+UseSerialGC -Drocketmq.log.root=target"));
         command.addAll(List.of(arguments));
         Path log = directory.resolve("maven.log");
         ProcessBuilder maven = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        maven.environment().put("MAVEN_OPTS", quickStart);
+        maven.environment().put("MAVEN_OPTS", String.join(" ", ChildJvm.UNVERIFIED_START) + " -XX:+UseSerialGC");
         maven.environment().keySet().removeAll(List.of("MAVEN_BASEDIR", "MAVEN_PROJECTBASEDIR", "MAVEN_CMD_LINE_ARGS"));
         int exitCode = maven.start().waitFor();
         assertThat(exitCode).as("%s", Files.readString(log)).isZero();

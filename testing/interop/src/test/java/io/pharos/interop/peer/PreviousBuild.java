@@ -99,7 +99,7 @@ public enum PreviousBuild {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment()
-                .merge("MAVEN_OPTS", String.join(" ", ChildJvm.QUICK_START), (given, added) -> given + " " + added);
+                .merge("MAVEN_OPTS", String.join(" ", ChildJvm.UNVERIFIED_START), (given, added) -> given + " " + added);
         Process process = builder.start();
         try {
             return process.waitFor(15, TimeUnit.MINUTES) && process.exitValue() == 0;
