@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the launcher script. */
 @Tag(Tags.INTEGRATION)
 class LauncherTest {
+    private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     @TempDir
     private Path directory;
 
@@ -78,6 +80,40 @@ class LauncherTest {
         assertThat(process.inputReader().readLine().split(" ", -1))
                 .filteredOn(option -> option.matches("-XX:\\+Use.*GC"))
                 .containsExactly("-XX:+Use" + collector + "GC");
+    }
+
+    /** MaxRAM stands for the machine's memory. The real JVM gets the launcher's options, and prints what it has chosen. */
+    @ParameterizedTest
+    @CsvSource({
+        "PHAROS_JAVA_OPTS, -XX:MaxRAM=4g -XX:MaxRAMPercentage=75, 3072, G1",
+        "JAVA_TOOL_OPTIONS, -XX:MaxRAM=4g -XX:MaxRAMPercentage=50.0, 2048, G1",
+        "JDK_JAVA_OPTIONS, -XX:MaxRAM=4g -XX:MaxRAMPercentage=25, 1024, Serial",
+        "_JAVA_OPTIONS, -XX:MaxRAM=4g -XX:InitialRAMPercentage=75 -XX:MaxRAMPercentage=75, 3072, G1",
+        "JAVA_OPT, -XX:MaxRAM=4g -Xms2g, 2048, G1",
+        "JAVA_OPT, -XX:MaxRAM=4g -Xms512m, 1024, Serial",
+        "JAVA_OPT, -XX:MaxRAM=16g -Xms512m, 4096, G1",
+        "JAVA_OPT, -XX:MaxRAM=4g -XX:InitialHeapSize=2g, 2048, G1",
+        "JAVA_OPT, -XX:MaxRAM=4g -XX:MinHeapSize=2g, 2048, G1",
+        "JAVA_OPT, -XX:MaxRAMPercentage=75 -Xmx1g, 1024, Serial",
+        "JAVA_OPT_EXT, -Xmx0x80000000, 2048, G1",
+        "JAVA_OPT, @large.options, 3072, G1",
+        "JDK_JAVA_OPTIONS, @large.options, 3072, G1",
+        "JAVA_OPT, @parallel.options, 3072, Parallel",
+        "JAVA_OPT, -XX:VMOptionsFile=parallel.options, 3072, Parallel",
+        "JAVA_OPT, -XX:Flags=large.flags, 3072, G1"
+    })
+    void everyWayToStateAHeapSizeChoosesTheCollector(String variable, String options, long heapMiB, String collector)
+            throws Exception {
+        Files.writeString(directory.resolve("large.options"), "# -XX:+UseZGC\n\"-Xmx3g\"");
+        Files.writeString(directory.resolve("parallel.options"), "-Xmx3g\n-XX:+UseParallelGC\n");
+        Files.writeString(directory.resolve("large.flags"), "MaxHeapSize=3g\n");
+        ProcessBuilder java = realJava(run(Map.of("SHOW_OPTIONS", "1", variable, options)));
+        java.environment().put(variable, options);
+        java.command().addAll(List.of("-XX:+PrintFlagsFinal", "-version"));
+
+        assertThat(java.redirectErrorStream(true).start().inputReader().readAllAsString())
+                .containsPattern(" MaxHeapSize += " + (heapMiB << 20) + " ")
+                .containsPattern(" Use" + collector + "GC += true");
     }
 
     @ParameterizedTest
@@ -158,14 +194,9 @@ class LauncherTest {
     /** The real JVM gets the launcher's options, and a size of which it warns. */
     @Test
     void warningsOfTheJvmGoToStandardError() throws Exception {
-        String line = run(Map.of("SHOW_OPTIONS", "1", "JAVA_OPT", "-Xmn512m"))
-                .inputReader()
-                .readLine();
-        List<String> command =
-                new ArrayList<>(List.of(line.substring(0, line.indexOf(" -cp ")).split(" +", -1)));
-        command.set(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-version");
-        Process java = new ProcessBuilder(command).start();
+        ProcessBuilder command = realJava(run(Map.of("SHOW_OPTIONS", "1", "JAVA_OPT", "-Xmn512m")));
+        command.command().add("-version");
+        Process java = command.start();
         assertThat(java.inputReader().lines()).isEmpty();
         assertThat(java.errorReader().lines()).anyMatch(text -> text.contains("[warning]"));
     }
@@ -181,6 +212,15 @@ class LauncherTest {
         assertThat(text.toString()).contains("argument 3 is not valid text", "Prints the version.");
     }
 
+    /** The real JVM with the options that the launcher has shown. */
+    private ProcessBuilder realJava(Process launcher) throws IOException {
+        String line = launcher.inputReader().readLine();
+        List<String> command =
+                new ArrayList<>(List.of(line.substring(0, line.indexOf(" -cp ")).split(" +", -1)));
+        command.set(0, JAVA);
+        return new ProcessBuilder(command).directory(directory.toFile());
+    }
+
     private Process run(Map<String, String> environment) throws IOException {
         return run(environment, "broker");
     }
@@ -190,10 +230,14 @@ class LauncherTest {
         Files.createFile(
                 Files.createDirectories(directory.resolve("app/target/pharos")).resolve("built"));
         Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho started ${SHOW_CHARSET:+$(locale charmap)} ${SHOW_OPTIONS:+\"$@\"}\n");
+        Files.writeString(java, """
+                #!/bin/sh
+                case "$*" in *PrintFlagsFinal*) exec '%s' "$@" ;; esac
+                echo started ${SHOW_CHARSET:+$(locale charmap)} ${SHOW_OPTIONS:+"$@"}
+                """.formatted(JAVA));
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
-        ProcessBuilder start = new ProcessBuilder("bash", script.toString()).redirectErrorStream(true);
+        ProcessBuilder start = new ProcessBuilder("bash", script.toString()).directory(directory.toFile()).redirectErrorStream(true);
         start.command().addAll(List.of(arguments.split(" ", -1)));
         start.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
         start.environment().putAll(environment);
