@@ -128,13 +128,11 @@ public final class MessageTracer {
         if (!known.value().isEmpty()) {
             addReported(all, request);
         }
-        Comparator<MessageTrace.Step> byTime =
-                Comparator.comparing(MessageTrace.Step::time, Comparator.nullsLast(Comparator.naturalOrder()));
         List<MessageTrace> traces = all.steps.entrySet().stream()
                 .map(message -> new MessageTrace(
                         message.getKey(),
-                        message.getValue().stream().sorted(byTime).toList()))
-                .sorted(Comparator.comparing(trace -> trace.steps().get(0), byTime))
+                        StepOrder.sort(message.getValue())))
+                .sorted(Comparator.comparing(trace -> trace.steps().getFirst(), StepOrder.BY_TIME))
                 .toList();
         return new Partial<>(traces, brokers.failures()).plus(known.failures()).plus(all.failures);
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** Joins what several brokers say about one message. A broker does not know of the retries that another one holds. */
 final class PresentStates {
-    private static final Set<String> COPIED = Set.of(Kind.RETRIED.text(), Kind.DEAD.text());
+    static final Set<String> COPIED = Set.of(Kind.RETRIED.text(), Kind.DEAD.text());
     private static final Set<String> FINISHED = Set.of(Kind.CONSUMED.text(), Kind.PASSED.text());
 
     private PresentStates() {}
