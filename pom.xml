@@ -93,7 +93,7 @@
     <!-- From 1.10 on, jqwik has a usage clause that excludes coding agents, which work on this project. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <pulsar.version>4.2.4</pulsar.version>
     <logback.version>1.6.10</logback.version>
@@ -418,7 +418,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>

@@ -11,6 +11,10 @@
   <artifactId>pharos-junit</artifactId>
   <name>Pharos JUnit extension</name>
 
+  <properties>
+    <junit.version>5.14.5</junit.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>
