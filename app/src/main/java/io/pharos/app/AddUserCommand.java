@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.pharos.app.internal.cli.ClientCommand;
-import io.pharos.app.internal.cli.Environment;
-import io.pharos.app.internal.cli.Terminal;
-import io.pharos.app.internal.messaging.LineReader;
-import io.pharos.console.internal.auth.Role;
-import io.pharos.console.internal.auth.UsersFile;
+import io.pharos.app.cli.ClientCommand;
+import io.pharos.app.cli.Environment;
+import io.pharos.app.cli.Terminal;
+import io.pharos.app.messaging.LineReader;
+import io.pharos.console.auth.Role;
+import io.pharos.console.auth.UsersFile;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.pharos.app;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
+import io.pharos.broker.admin.warmup.ScratchLoad;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.warmup.internal.ScratchLoad;
 import io.pharos.nameserver.NameServer;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.server.config.InvalidConfig;

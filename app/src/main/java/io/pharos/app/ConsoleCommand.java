@@ -1,13 +1,13 @@
 package io.pharos.app;
 
 import io.pharos.admin.internal.rpc.AdminConfig;
-import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.cli.ClientCommand;
 import io.pharos.base.Clock;
-import io.pharos.console.internal.Console;
-import io.pharos.console.internal.ConsoleConfig;
-import io.pharos.console.internal.auth.SignIn;
-import io.pharos.console.internal.auth.UsersFile;
-import io.pharos.console.internal.http.PathPrefix;
+import io.pharos.console.Console;
+import io.pharos.console.ConsoleConfig;
+import io.pharos.console.auth.SignIn;
+import io.pharos.console.auth.UsersFile;
+import io.pharos.console.http.PathPrefix;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.internal.TlsFiles;
 import java.io.IOException;

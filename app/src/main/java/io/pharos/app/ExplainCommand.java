@@ -2,8 +2,8 @@ package io.pharos.app;
 
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.app.internal.cli.ClientCommand;
-import io.pharos.app.internal.cli.Terminal;
+import io.pharos.app.cli.ClientCommand;
+import io.pharos.app.cli.Terminal;
 import io.pharos.protocol.extension.ExplainRoute;
 import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.frame.ResponseCode;

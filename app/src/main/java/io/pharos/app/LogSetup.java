@@ -15,7 +15,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.util.FileSize;
-import io.pharos.broker.warmup.internal.ScratchThreads;
+import io.pharos.broker.admin.warmup.ScratchThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

@@ -4,7 +4,7 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.topic.TopicAdmin;
-import io.pharos.app.internal.cli.ClientCommand;
+import io.pharos.app.cli.ClientCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.pharos.app;
 
-import io.pharos.app.internal.cli.Environment;
+import io.pharos.app.cli.Environment;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.pharos.base.internal.NearestName;
-import io.pharos.broker.config.internal.AccessKeys;
+import io.pharos.broker.config.AccessKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.json.Json;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.config.Settings;
-import io.pharos.server.internal.TextFiles;
+import io.pharos.server.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.pharos.app;
 
-import io.pharos.app.internal.cli.ClientCommand;
-import io.pharos.app.internal.push.TargetsFile;
-import io.pharos.app.internal.push.TargetsWatcher;
+import io.pharos.app.cli.ClientCommand;
+import io.pharos.app.push.TargetsFile;
+import io.pharos.app.push.TargetsWatcher;
 import io.pharos.base.Clock;
 import io.pharos.client.PharosClient;
 import io.pharos.client.error.InvalidArgumentException;
 import io.pharos.client.internal.Arguments;
 import io.pharos.protocol.auth.Credential;
-import io.pharos.push.internal.Pusher;
-import io.pharos.push.internal.SigningSecret;
-import io.pharos.push.internal.Target;
+import io.pharos.push.Pusher;
+import io.pharos.push.SigningSecret;
+import io.pharos.push.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,18 +1,18 @@
 package io.pharos.app;
 
-import io.pharos.app.internal.cli.ClientCommand;
-import io.pharos.app.internal.cli.Terminal;
-import io.pharos.app.internal.storage.StorageText;
+import io.pharos.app.cli.ClientCommand;
+import io.pharos.app.cli.Terminal;
+import io.pharos.app.storage.StorageText;
 import io.pharos.base.FileOps;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.config.internal.ReplicationKeys;
-import io.pharos.broker.config.internal.S3Keys;
-import io.pharos.broker.config.internal.TierKeys;
-import io.pharos.broker.tier.internal.Restore;
+import io.pharos.broker.config.ReplicationKeys;
+import io.pharos.broker.config.S3Keys;
+import io.pharos.broker.config.TierKeys;
+import io.pharos.broker.retention.tier.Restore;
 import io.pharos.server.config.InvalidConfig;
-import io.pharos.store.internal.object.ObjectStore;
-import io.pharos.store.internal.object.ObjectStores;
+import io.pharos.store.object.ObjectStore;
+import io.pharos.store.object.ObjectStores;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

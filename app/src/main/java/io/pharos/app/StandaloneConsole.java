@@ -2,8 +2,8 @@ package io.pharos.app;
 
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
-import io.pharos.console.internal.Console;
-import io.pharos.console.internal.ConsoleConfig;
+import io.pharos.console.Console;
+import io.pharos.console.ConsoleConfig;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.remoting.TlsClientConfig;
 import io.pharos.server.config.ServerKeys;

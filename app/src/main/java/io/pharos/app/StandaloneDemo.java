@@ -8,7 +8,7 @@ import io.pharos.base.Clock;
 import io.pharos.client.ClientBuilder;
 import io.pharos.client.PharosClient;
 import io.pharos.client.error.PharosException;
-import io.pharos.console.internal.demo.DemoShop;
+import io.pharos.console.demo.DemoShop;
 import io.pharos.remoting.TlsClientConfig;
 import java.io.IOException;
 import java.io.PrintWriter;

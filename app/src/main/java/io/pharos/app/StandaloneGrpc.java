@@ -2,8 +2,8 @@ package io.pharos.app;
 
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.frontend.internal.BrokerCore;
-import io.pharos.grpc.internal.GrpcPort;
+import io.pharos.broker.frontend.bridge.BrokerCore;
+import io.pharos.grpc.GrpcPort;
 import io.pharos.protocol.extension.GetGrpcEndpoint;
 import java.io.IOException;
 

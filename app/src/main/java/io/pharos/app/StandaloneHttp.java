@@ -2,8 +2,8 @@ package io.pharos.app;
 
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.frontend.internal.BrokerCore;
-import io.pharos.http.internal.HttpPort;
+import io.pharos.broker.frontend.bridge.BrokerCore;
+import io.pharos.http.HttpPort;
 import io.pharos.server.config.ServerKeys;
 import java.io.IOException;
 

@@ -20,7 +20,7 @@ import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Step;
 import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.rpc.Poller;
-import io.pharos.broker.filter.internal.SqlLexer;
+import io.pharos.broker.client.filter.SqlLexer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -272,7 +272,7 @@ class ArchitectureTest {
                         "io.pharos.server",
                         "io.pharos.nameserver",
                         "io.pharos.broker",
-                        "io.pharos.push.internal",
+                        "io.pharos.push",
                         "io.pharos.server.http..")
                 .should()
                 .dependOnClassesThat()

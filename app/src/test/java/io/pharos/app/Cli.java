@@ -2,7 +2,7 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.app.internal.cli.Environment;
+import io.pharos.app.cli.Environment;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;

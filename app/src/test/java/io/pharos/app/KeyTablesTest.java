@@ -2,13 +2,13 @@ package io.pharos.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.config.AccessKeys;
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.config.internal.AccessKeys;
-import io.pharos.broker.config.internal.LiteKeys;
-import io.pharos.broker.config.internal.ReplicationKeys;
-import io.pharos.broker.config.internal.S3Keys;
-import io.pharos.broker.config.internal.TierKeys;
-import io.pharos.controller.internal.ControllerKeys;
+import io.pharos.broker.config.LiteKeys;
+import io.pharos.broker.config.ReplicationKeys;
+import io.pharos.broker.config.S3Keys;
+import io.pharos.broker.config.TierKeys;
+import io.pharos.controller.ControllerKeys;
 import io.pharos.nameserver.config.NameServerKeys;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.KeyCatalog;

@@ -2,7 +2,7 @@ package io.pharos.broker;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.feature.internal.Feature;
+import io.pharos.broker.core.feature.Feature;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

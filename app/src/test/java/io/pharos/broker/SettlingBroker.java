@@ -1,14 +1,14 @@
 package io.pharos.broker;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.client.session.ClientsFeature;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.offset.internal.feature.OffsetsFeature;
-import io.pharos.broker.pop.internal.feature.PopFeature;
-import io.pharos.broker.retention.internal.feature.RetentionFeature;
-import io.pharos.broker.storage.internal.feature.StorageFeature;
-import io.pharos.broker.tier.internal.feature.TierFeature;
-import io.pharos.grpc.internal.GrpcPort;
+import io.pharos.broker.consume.pop.PopFeature;
+import io.pharos.broker.retention.policy.RetentionFeature;
+import io.pharos.broker.retention.tier.TierFeature;
+import io.pharos.broker.state.offset.OffsetsFeature;
+import io.pharos.broker.storage.store.StorageFeature;
+import io.pharos.grpc.GrpcPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.pharos.broker;
 
-import io.pharos.broker.registration.NameServerStatus;
-import io.pharos.broker.replication.internal.ReplicationStatus;
+import io.pharos.broker.replication.stream.ReplicationStatus;
+import io.pharos.broker.state.registration.NameServerStatus;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.server.http.Check;
 import io.pharos.store.MessageStore;

@@ -1,9 +1,9 @@
 package io.pharos.broker;
 
 import io.pharos.base.Clock;
+import io.pharos.broker.admin.warmup.ScratchLoad;
+import io.pharos.broker.admin.warmup.ScratchThreads;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.warmup.internal.ScratchLoad;
-import io.pharos.broker.warmup.internal.ScratchThreads;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.server.config.InvalidConfig;
 import io.pharos.server.config.ServerKeys;

@@ -1,9 +1,9 @@
 package io.pharos.broker;
 
-import io.pharos.broker.registration.internal.feature.RegistrationFeature;
-import io.pharos.broker.replica.internal.feature.ReplicationFeature;
-import io.pharos.broker.replication.internal.ReplicationStatus;
-import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.replication.replica.ReplicationFeature;
+import io.pharos.broker.replication.stream.ReplicationStatus;
+import io.pharos.broker.state.registration.RegistrationFeature;
+import io.pharos.broker.storage.store.StorageFeature;
 import java.util.List;
 import java.util.Optional;
 

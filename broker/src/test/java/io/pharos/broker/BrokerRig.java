@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.feature.internal.Feature;
-import io.pharos.broker.feature.internal.FeatureContext;
-import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.core.feature.Feature;
+import io.pharos.broker.core.feature.FeatureContext;
+import io.pharos.broker.storage.store.StorageFeature;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.client.ClientCalls;
+import io.pharos.broker.client.session.ClientCalls;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.registration.internal.feature.NameServers;
+import io.pharos.broker.state.registration.NameServers;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.CreateGroup;

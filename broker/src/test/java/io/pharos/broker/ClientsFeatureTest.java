@@ -2,12 +2,12 @@ package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.client.ClientHandlers;
-import io.pharos.broker.client.FakeConnection;
-import io.pharos.broker.client.internal.feature.ClientsFeature;
-import io.pharos.broker.client.internal.feature.GroupAdmission;
-import io.pharos.broker.feature.internal.FeatureContext;
-import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.client.session.ClientHandlers;
+import io.pharos.broker.client.session.ClientsFeature;
+import io.pharos.broker.client.session.FakeConnection;
+import io.pharos.broker.client.session.GroupAdmission;
+import io.pharos.broker.core.feature.FeatureContext;
+import io.pharos.broker.core.settings.LiveConfig;
 import io.pharos.protocol.broker.BrokerRequests;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.GetConsumerConnectionList;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.consumer.internal.feature.PullFeature;
+import io.pharos.broker.consume.pull.PullFeature;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.GetConsumerConnectionList;
 import io.pharos.protocol.broker.HeartBeat;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.message.internal.TransactionFormat;
+import io.pharos.broker.core.message.TransactionFormat;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.GroupConfig;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.request.internal.Action;
-import io.pharos.broker.request.internal.Resource;
-import io.pharos.broker.request.internal.Stage;
-import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.core.request.Action;
+import io.pharos.broker.core.request.Resource;
+import io.pharos.broker.core.request.Stage;
+import io.pharos.broker.storage.store.StorageFeature;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.client.FakeConnection;
-import io.pharos.broker.client.StuckQueues;
-import io.pharos.broker.client.internal.feature.ClientsFeature;
+import io.pharos.broker.client.session.ClientsFeature;
+import io.pharos.broker.client.session.FakeConnection;
+import io.pharos.broker.client.session.StuckQueues;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.CreateTopic;

@@ -3,10 +3,10 @@ package io.pharos.broker;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.admin.handler.SettingsFeature;
+import io.pharos.broker.admin.handler.TopicHandlers;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.handler.TopicHandlers;
-import io.pharos.broker.handler.internal.feature.SettingsFeature;
-import io.pharos.broker.send.SendHandlers;
+import io.pharos.broker.send.producer.SendHandlers;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.broker.CleanUp;
 import io.pharos.protocol.broker.CreateGroup;

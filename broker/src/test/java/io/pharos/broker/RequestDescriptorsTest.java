@@ -2,7 +2,7 @@ package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.request.internal.RequestDescriptor;
+import io.pharos.broker.core.request.RequestDescriptor;
 import io.pharos.protocol.broker.BrokerRequests;
 import io.pharos.protocol.broker.CheckTransactionState;
 import io.pharos.protocol.broker.GetConsumerStatus;

@@ -2,7 +2,7 @@ package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.storage.store.StorageFeature;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;

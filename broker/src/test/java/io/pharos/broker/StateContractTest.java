@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
-import io.pharos.broker.state.internal.StateRecords;
-import io.pharos.broker.state.internal.TableChange;
+import io.pharos.broker.core.statelog.StateRecords;
+import io.pharos.broker.core.statelog.TableChange;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.route.DataVersion;
-import io.pharos.store.internal.tier.Compression;
+import io.pharos.store.tier.Compression;
 import io.pharos.testcluster.Directories;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.pharos.broker;
 
-import io.pharos.broker.state.internal.StateRecords;
-import io.pharos.store.internal.replica.ReplicaLog;
+import io.pharos.broker.core.statelog.StateRecords;
+import io.pharos.store.replica.ReplicaLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

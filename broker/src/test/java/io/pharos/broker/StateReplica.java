@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.state.internal.StateComponent;
-import io.pharos.broker.state.internal.StateLog;
-import io.pharos.broker.storage.internal.feature.StorageFeature;
-import io.pharos.store.internal.replica.ReplicaLog;
+import io.pharos.broker.core.statelog.StateComponent;
+import io.pharos.broker.core.statelog.StateLog;
+import io.pharos.broker.storage.store.StorageFeature;
+import io.pharos.store.replica.ReplicaLog;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.lang.reflect.Modifier;

@@ -3,7 +3,7 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.topic.internal.feature.TopicsFeature;
+import io.pharos.broker.state.topic.TopicsFeature;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PullMessage;

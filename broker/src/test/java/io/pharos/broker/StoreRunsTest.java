@@ -3,7 +3,7 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.registration.internal.feature.RegistrationFeature;
+import io.pharos.broker.state.registration.RegistrationFeature;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.suite.internal.Tags;

@@ -3,7 +3,7 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.broker.storage.internal.feature.StoreSetup;
+import io.pharos.broker.storage.store.StoreSetup;
 import io.pharos.store.KeyIndexSettings;
 import io.pharos.store.ReadLimits;
 import io.pharos.store.StoreSettings;

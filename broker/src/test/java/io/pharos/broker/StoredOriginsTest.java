@@ -2,7 +2,7 @@ package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.state.internal.Origin;
+import io.pharos.broker.core.statelog.Origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

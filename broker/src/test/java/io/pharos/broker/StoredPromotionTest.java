@@ -3,9 +3,9 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.config.internal.ReplicationKeys;
-import io.pharos.broker.replication.internal.Promotion;
-import io.pharos.broker.settings.internal.LiveConfig;
+import io.pharos.broker.config.ReplicationKeys;
+import io.pharos.broker.core.settings.LiveConfig;
+import io.pharos.broker.replication.stream.Promotion;
 import io.pharos.testkit.ManualClock;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
-import io.pharos.broker.storage.internal.feature.StorageFeature;
+import io.pharos.broker.storage.store.StorageFeature;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
@@ -29,7 +29,7 @@ import io.pharos.remoting.Handler;
 import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RemotingClientConfig;
 import io.pharos.remoting.RequestTable;
-import io.pharos.store.internal.replica.RepairableLog;
+import io.pharos.store.replica.RepairableLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.FileOps;
-import io.pharos.broker.tier.internal.Restore;
+import io.pharos.broker.retention.tier.Restore;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
-import io.pharos.store.internal.object.ObjectStore;
-import io.pharos.store.internal.object.ObjectStores;
-import io.pharos.store.internal.object.S3Settings;
+import io.pharos.store.object.ObjectStore;
+import io.pharos.store.object.ObjectStores;
+import io.pharos.store.object.S3Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

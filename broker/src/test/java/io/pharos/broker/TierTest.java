@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.FileOps;
-import io.pharos.broker.tier.internal.Restore;
+import io.pharos.broker.retention.tier.Restore;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.DeleteTopicInBroker;

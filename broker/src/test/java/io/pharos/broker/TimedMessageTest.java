@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.message.internal.TimerFormat;
+import io.pharos.broker.core.message.TimerFormat;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.RecallMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;

@@ -7,7 +7,7 @@ import static io.pharos.protocol.message.SysFlag.ROLLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.broker.message.internal.TransactionFormat;
+import io.pharos.broker.core.message.TransactionFormat;
 import io.pharos.protocol.broker.DeleteTopicInBroker;
 import io.pharos.protocol.broker.EndTransaction;
 import io.pharos.protocol.broker.ResumeCheckHalfMessage;

@@ -3,7 +3,7 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.metrics.internal.BrokerMetrics;
+import io.pharos.broker.core.metrics.BrokerMetrics;
 import io.pharos.protocol.broker.BrokerRequests;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.frame.Command;

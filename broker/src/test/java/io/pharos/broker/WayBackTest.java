@@ -3,7 +3,7 @@ package io.pharos.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.state.internal.WayBack;
+import io.pharos.broker.core.statelog.WayBack;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
 import io.pharos.protocol.broker.CreateGroup;

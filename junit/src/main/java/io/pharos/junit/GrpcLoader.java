@@ -1,6 +1,6 @@
 package io.pharos.junit;
 
-import io.pharos.broker.frontend.internal.BrokerCore;
+import io.pharos.broker.frontend.bridge.BrokerCore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
@@ -71,7 +71,7 @@ final class GrpcLoader extends URLClassLoader {
     /** Serves gRPC on a free port until the broker stops, and returns that port. */
     int serve(BrokerCore broker) throws IOException {
         try {
-            loadClass(FRONT_END + "internal.GrpcPort")
+            loadClass(FRONT_END + "GrpcPort")
                     .getMethod("open", BrokerCore.class, int.class)
                     .invoke(null, broker, 0);
         } catch (ReflectiveOperationException failure) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.FileOps;
-import io.pharos.nameserver.internal.Applicant;
-import io.pharos.nameserver.internal.DuplicateBrokers;
-import io.pharos.nameserver.internal.Membership;
-import io.pharos.nameserver.internal.RosterStore;
+import io.pharos.nameserver.roster.Applicant;
+import io.pharos.nameserver.roster.DuplicateBrokers;
+import io.pharos.nameserver.roster.Membership;
+import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;

@@ -2,8 +2,8 @@ package io.pharos.nameserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.nameserver.internal.Applicant;
-import io.pharos.nameserver.internal.Membership;
+import io.pharos.nameserver.roster.Applicant;
+import io.pharos.nameserver.roster.Membership;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.protocol.extension.DecisionList;
 import io.pharos.protocol.extension.ListFences;

@@ -3,9 +3,9 @@ package io.pharos.nameserver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
-import io.pharos.nameserver.internal.AddressAliases;
-import io.pharos.nameserver.internal.NetworkSettings;
 import io.pharos.nameserver.kv.KvStore;
+import io.pharos.nameserver.network.AddressAliases;
+import io.pharos.nameserver.network.NetworkSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

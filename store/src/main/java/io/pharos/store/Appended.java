@@ -1,7 +1,7 @@
 package io.pharos.store;
 
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.internal.log.PendingRecords;
+import io.pharos.store.log.PendingRecords;
 
 /** The result of an append: the positions of messages that were stored together. Immutable. */
 public final class Appended {

@@ -5,7 +5,7 @@ import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
 import io.pharos.protocol.message.SysFlag;
-import io.pharos.store.internal.tier.WeightedCache;
+import io.pharos.store.tier.WeightedCache;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;

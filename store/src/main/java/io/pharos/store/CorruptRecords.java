@@ -2,12 +2,12 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.CorruptRecordException;
-import io.pharos.store.internal.log.RawBatch;
-import io.pharos.store.internal.log.Records;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.recovery.Fillers;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.CorruptRecordException;
+import io.pharos.store.log.RawBatch;
+import io.pharos.store.log.Records;
+import io.pharos.store.log.Segment;
+import io.pharos.store.recovery.Fillers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.file.FileDeleter;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.Segment;
+import io.pharos.store.file.FileDeleter;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.Segment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.pharos.store;
 
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.internal.log.Segment;
+import io.pharos.store.log.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

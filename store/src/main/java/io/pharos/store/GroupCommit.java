@@ -1,8 +1,8 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.log.WriteBuffer;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.Segment;
+import io.pharos.store.log.WriteBuffer;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.index.IndexFile;
-import io.pharos.store.internal.index.IndexLayout;
+import io.pharos.store.index.IndexFile;
+import io.pharos.store.index.IndexLayout;
 
 /**
  * The settings of the key index: Apache RocketMQ's {@code messageIndexEnable}, {@code maxHashSlotNum} and {@code

@@ -1,6 +1,6 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.index.RecordKeys;
+import io.pharos.store.index.RecordKeys;
 
 /**
  * A query for messages by key or tag.

@@ -2,9 +2,9 @@ package io.pharos.store;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.Records;
-import io.pharos.store.internal.log.Segment;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.Records;
+import io.pharos.store.log.Segment;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.pharos.store;
 
 import io.pharos.base.Clock;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.replica.AckPolicy;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.replica.AckPolicy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,15 +2,15 @@ package io.pharos.store;
 
 import io.pharos.protocol.internal.message.InnerBatch;
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.queue.Cutoff;
-import io.pharos.store.internal.queue.Entries;
-import io.pharos.store.internal.queue.QueueSample;
-import io.pharos.store.internal.queue.QueueSearch;
-import io.pharos.store.internal.queue.Queues;
-import io.pharos.store.internal.queue.TopicExpiry;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.queue.Cutoff;
+import io.pharos.store.queue.Entries;
+import io.pharos.store.queue.QueueSample;
+import io.pharos.store.queue.QueueSearch;
+import io.pharos.store.queue.Queues;
+import io.pharos.store.queue.TopicExpiry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -417,7 +417,7 @@ final class QueueReader {
     }
 
     /**
-     * As {@link io.pharos.store.internal.queue.Expiry#firstUnexpired}. The tier is searched first, so that no local
+     * As {@link io.pharos.store.queue.Expiry#firstUnexpired}. The tier is searched first, so that no local
      * store time expires its messages.
      */
     long firstUnexpired(ConsumeQueue queue, Cutoff cutoff) throws IOException {

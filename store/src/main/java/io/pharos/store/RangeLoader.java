@@ -1,9 +1,9 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.file.FileReads;
-import io.pharos.store.internal.file.PagePrefetch;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.file.FileReads;
+import io.pharos.store.file.PagePrefetch;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.Entries;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;

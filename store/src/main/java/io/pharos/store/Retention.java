@@ -4,16 +4,16 @@ import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.internal.BackgroundJob;
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.store.internal.file.DiskSpace;
-import io.pharos.store.internal.file.FileDeleter;
-import io.pharos.store.internal.index.KeyIndex;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.Cutoff;
-import io.pharos.store.internal.queue.QueueKey;
-import io.pharos.store.internal.queue.Queues;
-import io.pharos.store.internal.queue.TopicExpiry;
-import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.file.DiskSpace;
+import io.pharos.store.file.FileDeleter;
+import io.pharos.store.index.KeyIndex;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.Cutoff;
+import io.pharos.store.queue.QueueKey;
+import io.pharos.store.queue.Queues;
+import io.pharos.store.queue.TopicExpiry;
+import io.pharos.store.recovery.StoreLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,7 +172,7 @@ final class Retention {
         pins.add(offset);
     }
 
-    /** As {@link io.pharos.store.internal.tier.LocalTier#attach}. */
+    /** As {@link io.pharos.store.tier.LocalTier#attach}. */
     void tier(LongSupplier uploaded, long maxLocalBytes) {
         pin(uploaded);
         uploadedTo = uploaded;

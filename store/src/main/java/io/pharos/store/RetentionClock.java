@@ -2,8 +2,8 @@ package io.pharos.store;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
-import io.pharos.store.internal.log.LogPosition;
-import io.pharos.store.internal.queue.Cutoff;
+import io.pharos.store.log.LogPosition;
+import io.pharos.store.queue.Cutoff;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

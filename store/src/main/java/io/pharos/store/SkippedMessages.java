@@ -1,6 +1,6 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.queue.QueueKey;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

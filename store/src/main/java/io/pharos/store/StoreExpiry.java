@@ -1,10 +1,10 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.queue.Cutoff;
-import io.pharos.store.internal.queue.Expiry;
-import io.pharos.store.internal.queue.QueueKey;
-import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.queue.Cutoff;
+import io.pharos.store.queue.Expiry;
+import io.pharos.store.queue.QueueKey;
+import io.pharos.store.queue.Queues;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

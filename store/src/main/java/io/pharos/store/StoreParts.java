@@ -1,9 +1,9 @@
 package io.pharos.store;
 
 import io.pharos.base.Clock;
-import io.pharos.store.internal.file.DiskSpace;
-import io.pharos.store.internal.file.StoreDirectory;
-import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.file.DiskSpace;
+import io.pharos.store.file.StoreDirectory;
+import io.pharos.store.recovery.StoreLoader;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

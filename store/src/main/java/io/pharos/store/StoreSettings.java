@@ -2,8 +2,8 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.Host;
-import io.pharos.store.internal.queue.Entries;
-import io.pharos.store.internal.recovery.StoreLayout;
+import io.pharos.store.queue.Entries;
+import io.pharos.store.recovery.StoreLayout;
 import java.nio.file.Path;
 import java.time.Duration;
 

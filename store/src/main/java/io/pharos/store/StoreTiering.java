@@ -1,11 +1,11 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.queue.QueueKey;
-import io.pharos.store.internal.queue.Queues;
-import io.pharos.store.internal.tier.LocalTier;
-import io.pharos.store.internal.tier.TierReader;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.queue.QueueKey;
+import io.pharos.store.queue.Queues;
+import io.pharos.store.tier.LocalTier;
+import io.pharos.store.tier.TierReader;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

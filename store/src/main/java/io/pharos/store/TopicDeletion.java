@@ -1,7 +1,7 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.queue.QueueKey;
-import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.queue.QueueKey;
+import io.pharos.store.queue.Queues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -2,16 +2,16 @@ package io.pharos.store;
 
 import io.pharos.base.EventLoop;
 import io.pharos.protocol.message.DelayLevels;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.LogScanner;
-import io.pharos.store.internal.log.RawBatch;
-import io.pharos.store.internal.log.Records;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.queue.QueueKey;
-import io.pharos.store.internal.queue.Queues;
-import io.pharos.store.internal.recovery.StoreLoader;
-import io.pharos.store.internal.replica.LogBase;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.LogScanner;
+import io.pharos.store.log.RawBatch;
+import io.pharos.store.log.Records;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.queue.QueueKey;
+import io.pharos.store.queue.Queues;
+import io.pharos.store.recovery.StoreLoader;
+import io.pharos.store.replica.LogBase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -174,7 +174,7 @@ final class Truncation {
         }
     }
 
-    /** See {@link io.pharos.store.internal.replica.ReplicaLog#clearQueues}. Replication may go on meanwhile. */
+    /** See {@link io.pharos.store.replica.ReplicaLog#clearQueues}. Replication may go on meanwhile. */
     List<QueueKey> clearQueues(Set<QueueKey> names, long before) throws IOException {
         List<QueueKey> cleared = new ArrayList<>();
         if (names.isEmpty()) {

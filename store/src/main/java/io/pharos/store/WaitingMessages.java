@@ -1,9 +1,9 @@
 package io.pharos.store;
 
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.queue.QueueKey;
-import io.pharos.store.internal.queue.Queues;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.queue.QueueKey;
+import io.pharos.store.queue.Queues;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

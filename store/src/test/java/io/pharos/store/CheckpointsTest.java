@@ -3,12 +3,12 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import io.pharos.store.internal.file.Checkpoint;
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.PendingRecords;
-import io.pharos.store.internal.log.RecordEncoder;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.file.Checkpoint;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.PendingRecords;
+import io.pharos.store.log.RecordEncoder;
+import io.pharos.store.log.Segment;
+import io.pharos.store.recovery.StoreLoader;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -3,7 +3,7 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.queue.QueueKey;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,12 +3,12 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.queue.Entries;
-import io.pharos.store.internal.queue.OpenFiles;
-import io.pharos.store.internal.queue.QueueDirectories;
-import io.pharos.store.internal.queue.QueueKey;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.queue.Entries;
+import io.pharos.store.queue.OpenFiles;
+import io.pharos.store.queue.QueueDirectories;
+import io.pharos.store.queue.QueueKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

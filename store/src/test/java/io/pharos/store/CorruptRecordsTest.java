@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.base.Clock;
-import io.pharos.store.internal.log.CorruptRecordException;
-import io.pharos.store.internal.log.Segment;
+import io.pharos.store.log.CorruptRecordException;
+import io.pharos.store.log.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

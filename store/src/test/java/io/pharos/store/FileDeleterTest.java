@@ -2,7 +2,7 @@ package io.pharos.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.store.internal.file.FileDeleter;
+import io.pharos.store.file.FileDeleter;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.pharos.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.store.internal.log.PendingRecords;
-import io.pharos.store.internal.log.RecordEncoder;
-import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.log.PendingRecords;
+import io.pharos.store.log.RecordEncoder;
+import io.pharos.store.recovery.StoreLoader;
 import io.pharos.testkit.HangingDisk;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
-import io.pharos.store.internal.file.DiskSpace;
-import io.pharos.store.internal.log.Segment;
+import io.pharos.store.file.DiskSpace;
+import io.pharos.store.log.Segment;
 import io.pharos.suite.internal.Prerequisites;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;

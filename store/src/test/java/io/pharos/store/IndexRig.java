@@ -2,11 +2,11 @@ package io.pharos.store;
 
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
-import io.pharos.store.internal.index.KeyIndex;
-import io.pharos.store.internal.log.PendingRecords;
-import io.pharos.store.internal.log.RecordEncoder;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.index.KeyIndex;
+import io.pharos.store.log.PendingRecords;
+import io.pharos.store.log.RecordEncoder;
+import io.pharos.store.log.Segment;
+import io.pharos.store.recovery.StoreLoader;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;

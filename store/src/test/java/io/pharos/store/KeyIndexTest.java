@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.base.FileOps;
-import io.pharos.store.internal.file.FileDeleter;
-import io.pharos.store.internal.index.IndexFile;
+import io.pharos.store.file.FileDeleter;
+import io.pharos.store.index.IndexFile;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
-import io.pharos.store.internal.log.Segment;
+import io.pharos.store.log.Segment;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.io.BufferedReader;

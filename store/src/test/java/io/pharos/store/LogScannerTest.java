@@ -3,10 +3,10 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.store.internal.log.CommitLog;
-import io.pharos.store.internal.log.LogScanner;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.log.CommitLog;
+import io.pharos.store.log.LogScanner;
+import io.pharos.store.log.Segment;
+import io.pharos.store.recovery.StoreLoader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.pharos.store;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
-import io.pharos.store.internal.file.DiskSpace;
+import io.pharos.store.file.DiskSpace;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

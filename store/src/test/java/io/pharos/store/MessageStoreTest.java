@@ -8,7 +8,7 @@ import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
-import io.pharos.store.internal.log.Segment;
+import io.pharos.store.log.Segment;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

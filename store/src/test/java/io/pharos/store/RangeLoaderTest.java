@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.Entries;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.Entries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;

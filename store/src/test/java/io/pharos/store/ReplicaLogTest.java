@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.Message;
-import io.pharos.store.internal.log.RawBatch;
-import io.pharos.store.internal.replica.AckPolicy;
-import io.pharos.store.internal.replica.LogBase;
+import io.pharos.store.log.RawBatch;
+import io.pharos.store.replica.AckPolicy;
+import io.pharos.store.replica.LogBase;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

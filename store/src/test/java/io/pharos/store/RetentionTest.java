@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
-import io.pharos.store.internal.file.DiskSpace;
-import io.pharos.store.internal.file.FileDeleter;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.TopicExpiry;
+import io.pharos.store.file.DiskSpace;
+import io.pharos.store.file.FileDeleter;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.TopicExpiry;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;

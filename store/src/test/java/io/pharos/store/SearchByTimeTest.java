@@ -3,11 +3,11 @@ package io.pharos.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.protocol.message.RecordFormat;
-import io.pharos.store.internal.log.PendingRecords;
-import io.pharos.store.internal.log.RecordEncoder;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.ConsumeQueue;
-import io.pharos.store.internal.recovery.StoreLoader;
+import io.pharos.store.log.PendingRecords;
+import io.pharos.store.log.RecordEncoder;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.ConsumeQueue;
+import io.pharos.store.recovery.StoreLoader;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
-import io.pharos.store.internal.log.Segment;
-import io.pharos.store.internal.queue.Manifest;
+import io.pharos.store.log.Segment;
+import io.pharos.store.queue.Manifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -11,7 +11,7 @@ import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.SysFlag;
-import io.pharos.store.internal.queue.RecordFilter;
+import io.pharos.store.queue.RecordFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

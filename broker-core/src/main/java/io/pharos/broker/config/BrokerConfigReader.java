@@ -1,10 +1,5 @@
 package io.pharos.broker.config;
 
-import io.pharos.broker.config.internal.AccessKeys;
-import io.pharos.broker.config.internal.LiteKeys;
-import io.pharos.broker.config.internal.ReplicationKeys;
-import io.pharos.broker.config.internal.S3Keys;
-import io.pharos.broker.config.internal.TierKeys;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.network.AdvertisedHosts;
 import io.pharos.protocol.internal.network.Networks;

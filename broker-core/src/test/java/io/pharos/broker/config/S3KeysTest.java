@@ -2,9 +2,8 @@ package io.pharos.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.config.internal.S3Keys;
 import io.pharos.server.config.InvalidConfig;
-import io.pharos.store.internal.object.S3Settings;
+import io.pharos.store.object.S3Settings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

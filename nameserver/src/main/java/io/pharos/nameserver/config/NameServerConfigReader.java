@@ -1,7 +1,7 @@
 package io.pharos.nameserver.config;
 
-import io.pharos.controller.internal.ControllerKeys;
-import io.pharos.nameserver.internal.NetworkSettings;
+import io.pharos.controller.ControllerKeys;
+import io.pharos.nameserver.network.NetworkSettings;
 import io.pharos.protocol.route.Names;
 import io.pharos.server.config.ConfigKey;
 import io.pharos.server.config.InvalidConfig;

@@ -1,7 +1,7 @@
 package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.access.Ownership;
-import io.pharos.nameserver.internal.PublishedSlots;
+import io.pharos.nameserver.kv.PublishedSlots;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.frame.ExtFields;

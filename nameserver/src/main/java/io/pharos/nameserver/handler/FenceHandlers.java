@@ -1,7 +1,6 @@
 package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.fence.Fencing;
-import io.pharos.nameserver.internal.Health;
 import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.SetFence;

@@ -2,8 +2,8 @@ package io.pharos.nameserver.handler;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.pharos.nameserver.internal.RosterService;
 import io.pharos.nameserver.kv.KvStore;
+import io.pharos.nameserver.roster.RosterService;
 import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
@@ -11,8 +11,8 @@ import io.pharos.protocol.internal.catalog.kind.NoteKeys;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Handler;
-import io.pharos.server.internal.OperatorCheck;
-import io.pharos.server.internal.OperatorCheck.Target;
+import io.pharos.server.peer.OperatorCheck;
+import io.pharos.server.peer.OperatorCheck.Target;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,6 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.nameserver.fellow.Fellows;
+import io.pharos.nameserver.peer.Fellows;
 import io.pharos.protocol.extension.GetDecisions;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.remoting.Exchange;

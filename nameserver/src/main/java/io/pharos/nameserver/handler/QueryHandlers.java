@@ -1,8 +1,8 @@
 package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.config.LiveSettings;
-import io.pharos.nameserver.internal.AddressAliases;
-import io.pharos.nameserver.internal.NetworkRoutes;
+import io.pharos.nameserver.network.AddressAliases;
+import io.pharos.nameserver.network.NetworkRoutes;
 import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.RouteQuery;
 import io.pharos.nameserver.route.Routes;

@@ -1,6 +1,6 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.nameserver.internal.AddressAliases;
+import io.pharos.nameserver.network.AddressAliases;
 import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.protocol.extension.UnwatchRoutes;
 import io.pharos.protocol.extension.WatchRoutes;

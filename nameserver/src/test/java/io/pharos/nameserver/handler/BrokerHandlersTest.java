@@ -5,7 +5,7 @@ import static io.pharos.nameserver.handler.HandlerFixture.assertPlainSuccess;
 import static io.pharos.nameserver.handler.HandlerFixture.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.nameserver.internal.PublishedSlots;
+import io.pharos.nameserver.kv.PublishedSlots;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;

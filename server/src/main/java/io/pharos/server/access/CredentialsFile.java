@@ -1,6 +1,6 @@
 package io.pharos.server.access;
 
-import io.pharos.server.internal.TextFiles;
+import io.pharos.server.text.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

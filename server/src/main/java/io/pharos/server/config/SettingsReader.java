@@ -2,7 +2,7 @@ package io.pharos.server.config;
 
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.remoting.access.AddressList;
-import io.pharos.server.internal.TextFiles;
+import io.pharos.server.text.TextFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.app.Cli;
 import io.pharos.app.fixture.LostResponses;
 import io.pharos.app.fixture.OperatedCluster;
-import io.pharos.broker.access.internal.feature.AccessFeature;
+import io.pharos.broker.state.access.AccessFeature;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.suite.internal.Tags;

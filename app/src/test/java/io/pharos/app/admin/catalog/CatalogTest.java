@@ -24,7 +24,7 @@ import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
-import io.pharos.broker.state.internal.Encoder;
+import io.pharos.broker.core.statelog.Encoder;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.DeleteTopicInBroker;

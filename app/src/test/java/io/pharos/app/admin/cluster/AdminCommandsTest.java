@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.Cli;
+import io.pharos.app.cli.Environment;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
-import io.pharos.app.internal.cli.Environment;
 import io.pharos.nameserver.NameServer;
 import io.pharos.protocol.broker.AckMessage;
 import io.pharos.protocol.broker.PopMessage;

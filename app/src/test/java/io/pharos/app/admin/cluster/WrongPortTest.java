@@ -3,8 +3,8 @@ package io.pharos.app.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.app.Cli;
+import io.pharos.app.cli.Environment;
 import io.pharos.app.fixture.OperatedCluster;
-import io.pharos.app.internal.cli.Environment;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.TestPorts;
 import java.io.InputStream;

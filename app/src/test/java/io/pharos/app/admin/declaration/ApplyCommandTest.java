@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.Cli;
+import io.pharos.app.cli.Environment;
 import io.pharos.app.fixture.OperatedCluster;
-import io.pharos.app.internal.cli.Environment;
-import io.pharos.broker.topic.internal.TopicAttribute;
+import io.pharos.broker.state.topic.TopicAttribute;
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.CreateTopic;
 import io.pharos.protocol.broker.GroupConfig;

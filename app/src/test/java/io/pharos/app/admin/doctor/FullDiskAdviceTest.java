@@ -8,7 +8,7 @@ import io.pharos.admin.internal.cluster.TopicRoutes;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.store.internal.file.DiskSpace;
+import io.pharos.store.file.DiskSpace;
 import io.pharos.suite.internal.Prerequisites;
 import io.pharos.suite.internal.Tags;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.pharos.admin.internal.drain.Drain;
 import io.pharos.admin.internal.drain.DrainOptions;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
-import io.pharos.broker.pop.internal.UnorderedReads;
+import io.pharos.broker.consume.pop.UnorderedReads;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;

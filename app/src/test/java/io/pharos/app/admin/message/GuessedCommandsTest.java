@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.app.Cli;
+import io.pharos.app.cli.Environment;
 import io.pharos.app.fixture.OperatedCluster;
-import io.pharos.app.internal.cli.Environment;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -22,7 +22,7 @@ import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.client.PharosClient;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
-import io.pharos.grpc.internal.GrpcPort;
+import io.pharos.grpc.GrpcPort;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.namesrv.GetBrokerClusterInfo;
 import io.pharos.protocol.namesrv.GetRouteInfo;

@@ -7,7 +7,7 @@ import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.fixture.Messages;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.app.fixture.ReplicaRig;
-import io.pharos.broker.usage.internal.feature.UsageFeature;
+import io.pharos.broker.admin.usage.UsageFeature;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.suite.internal.Tags;

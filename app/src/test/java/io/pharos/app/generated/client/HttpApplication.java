@@ -12,7 +12,7 @@ import io.pharos.app.generated.model.Delivery;
 import io.pharos.app.generated.model.Message;
 import io.pharos.app.generated.model.QueueRef;
 import io.pharos.app.generated.model.Rule;
-import io.pharos.broker.frontend.internal.call.Handles;
+import io.pharos.broker.frontend.call.Handles;
 import io.pharos.protocol.broker.PopReceipt;
 import java.io.IOException;
 import java.io.UncheckedIOException;

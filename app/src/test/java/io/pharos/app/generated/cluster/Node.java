@@ -2,8 +2,8 @@ package io.pharos.app.generated.cluster;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.SettlingBroker;
-import io.pharos.broker.frontend.internal.BrokerCore;
-import io.pharos.http.internal.HttpPort;
+import io.pharos.broker.frontend.bridge.BrokerCore;
+import io.pharos.http.HttpPort;
 import io.pharos.testcluster.BrokerNode;
 import io.pharos.testcluster.SkippingClock;
 import io.pharos.testkit.TestPorts;

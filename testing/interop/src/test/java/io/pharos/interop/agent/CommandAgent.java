@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /**
  * Runs {@code pharos} commands with the build on its class path. {@code start INPUT ARGUMENT...} starts one, and {@code wait}
@@ -43,15 +44,18 @@ public final class CommandAgent {
 
     /** Calls what {@code main} calls, which would end the process. */
     private List<String> run(String input, List<String> arguments) throws ReflectiveOperationException {
-        Class<?> type = Class.forName("io.pharos.app.internal.cli.Environment");
+        // The package of the environment differs between releases.
+        Method run = Stream.of(Class.forName("io.pharos.app.Main").getDeclaredMethods())
+                .filter(method -> method.getName().equals("run") && method.getParameterCount() == 4)
+                .findFirst()
+                .orElseThrow();
+        Class<?> type = run.getParameterTypes()[0];
         Object environment = type.getConstructor(Map.class, InputStream.class, boolean.class, boolean.class)
                 .newInstance(
                         Map.of("NAMESRV_ADDR", nameServer),
                         new ByteArrayInputStream(input.getBytes(UTF_8)),
                         false,
                         false);
-        Method run = Class.forName("io.pharos.app.Main")
-                .getDeclaredMethod("run", type, PrintWriter.class, PrintWriter.class, String[].class);
         run.setAccessible(true);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -2,7 +2,7 @@ package io.pharos.interop.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.access.internal.Rights;
+import io.pharos.broker.state.access.Rights;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
 import io.pharos.protocol.internal.access.AclResource;

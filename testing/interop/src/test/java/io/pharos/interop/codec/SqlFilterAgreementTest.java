@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.pharos.broker.filter.internal.InvalidFilterException;
-import io.pharos.broker.filter.internal.SqlFilter;
+import io.pharos.broker.client.filter.InvalidFilterException;
+import io.pharos.broker.client.filter.SqlFilter;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;

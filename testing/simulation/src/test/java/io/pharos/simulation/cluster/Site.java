@@ -3,7 +3,7 @@ package io.pharos.simulation.cluster;
 import io.pharos.base.Clock;
 import io.pharos.broker.Broker;
 import io.pharos.broker.config.BrokerConfig;
-import io.pharos.http.internal.HttpPort;
+import io.pharos.http.HttpPort;
 import io.pharos.simulation.history.History;
 import io.pharos.simulation.internal.runtime.Machine;
 import io.pharos.simulation.scenario.Scenario;

@@ -1,5 +1,0 @@
-/** The commands for users and their rights. */
-@NullMarked
-package io.pharos.app.internal.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What all client commands share: connection options, output, prompts and error handling. */
-@NullMarked
-package io.pharos.app.internal.cli;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The {@code cluster}, {@code doctor}, {@code config}, {@code fence} and {@code kv} commands. */
-@NullMarked
-package io.pharos.app.internal.cluster;
-
-import org.jspecify.annotations.NullMarked;

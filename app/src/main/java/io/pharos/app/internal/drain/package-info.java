@@ -1,5 +1,0 @@
-/** The {@code drain}, {@code undrain} and {@code broker copy-metadata} commands. */
-@NullMarked
-package io.pharos.app.internal.drain;
-
-import org.jspecify.annotations.NullMarked;

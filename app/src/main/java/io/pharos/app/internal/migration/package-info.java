@@ -1,5 +1,0 @@
-/** The command that takes over from an Apache RocketMQ master. Not public API. */
-@NullMarked
-package io.pharos.app.internal.migration;
-
-import org.jspecify.annotations.NullMarked;

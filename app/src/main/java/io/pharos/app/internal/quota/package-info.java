@@ -1,5 +1,0 @@
-/** The command {@code pharos quota}. */
-@NullMarked
-package io.pharos.app.internal.quota;
-
-import org.jspecify.annotations.NullMarked;

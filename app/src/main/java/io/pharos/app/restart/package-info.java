@@ -1,0 +1,5 @@
+/** The commands that restart and replace servers. */
+@NullMarked
+package io.pharos.app.restart;
+
+import org.jspecify.annotations.NullMarked;

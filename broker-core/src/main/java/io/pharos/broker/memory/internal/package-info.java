@@ -1,5 +1,0 @@
-/** The broker's memory budget. */
-@NullMarked
-package io.pharos.broker.memory.internal;
-
-import org.jspecify.annotations.NullMarked;

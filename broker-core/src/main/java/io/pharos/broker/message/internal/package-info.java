@@ -1,5 +1,0 @@
-/** The stages of a send, stored message formats and store responses. Depends on no feature. */
-@NullMarked
-package io.pharos.broker.message.internal;
-
-import org.jspecify.annotations.NullMarked;

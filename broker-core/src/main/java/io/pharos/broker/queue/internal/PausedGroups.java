@@ -1,9 +1,0 @@
-package io.pharos.broker.queue.internal;
-
-/** The consumer groups to which every queue seems empty. Thread-safe; never blocks. */
-@FunctionalInterface
-public interface PausedGroups {
-    PausedGroups NONE = group -> false;
-
-    boolean contains(String group);
-}

@@ -1,5 +1,0 @@
-/** Reading queues and waiting for their messages, for pull and pop alike. */
-@NullMarked
-package io.pharos.broker.queue.internal;
-
-import org.jspecify.annotations.NullMarked;

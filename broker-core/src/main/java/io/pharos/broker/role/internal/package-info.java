@@ -1,5 +1,0 @@
-/** The broker's role, and the services that run only on a master. */
-@NullMarked
-package io.pharos.broker.role.internal;
-
-import org.jspecify.annotations.NullMarked;

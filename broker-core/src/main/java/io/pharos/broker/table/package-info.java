@@ -1,5 +1,0 @@
-/** The files, in Apache RocketMQ's format, that hold a broker's durable tables. */
-@NullMarked
-package io.pharos.broker.table;
-
-import org.jspecify.annotations.NullMarked;

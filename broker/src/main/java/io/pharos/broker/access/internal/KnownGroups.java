@@ -1,9 +1,0 @@
-package io.pharos.broker.access.internal;
-
-/** Distinguishes a group's retry topic from a pop retry topic, which can have the same name. */
-@FunctionalInterface
-public interface KnownGroups {
-    KnownGroups NONE = group -> false;
-
-    boolean contains(String group);
-}

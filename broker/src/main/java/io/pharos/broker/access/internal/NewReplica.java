@@ -1,9 +1,0 @@
-package io.pharos.broker.access.internal;
-
-/** Recognizes a new replica that has not copied its group's users yet. */
-@FunctionalInterface
-public interface NewReplica {
-    NewReplica NEVER = () -> false;
-
-    boolean isEmpty();
-}

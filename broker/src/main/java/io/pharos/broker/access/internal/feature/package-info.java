@@ -1,5 +1,0 @@
-/** Plugs access control into a broker. */
-@NullMarked
-package io.pharos.broker.access.internal.feature;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.pharos.broker.client.internal;
-
-/** Names the subscriptions that need no pulls, so that their queues are not reported as stuck. */
-@FunctionalInterface
-public interface PullExemption {
-    boolean isExempt(String group, String topic);
-}

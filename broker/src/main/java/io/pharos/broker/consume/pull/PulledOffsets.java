@@ -1,0 +1,235 @@
+package io.pharos.broker.consume.pull;
+
+import io.pharos.broker.client.session.Clients;
+import io.pharos.broker.client.session.Member;
+import io.pharos.broker.client.session.StuckQueues;
+import io.pharos.broker.state.offset.Offsets;
+import io.pharos.broker.state.position.Caller;
+import io.pharos.broker.state.position.Decisions.Buffer;
+import io.pharos.broker.state.position.Handover;
+import io.pharos.broker.state.position.Positions;
+import io.pharos.broker.state.position.PullPositions;
+import io.pharos.broker.state.position.Redirect;
+import io.pharos.broker.state.position.SubscriptionTime;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.protocol.frame.Language;
+import io.pharos.protocol.frame.Quoted;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.remoting.LogLimiter;
+import io.pharos.store.QueueName;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects pulls to the offset table. No state is kept for a group that does not exist, because a consumer can invent
+ * any number of names. Thread-safe.
+ */
+public final class PulledOffsets implements Progress, PullPositions {
+    private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
+
+    /** The ordinal of Apache RocketMQ 5.2.0, from which on {@code LocalFileOffsetStore} stores a redirect. */
+    private static final int FIRST_TO_LOWER_ITS_FILE = 453;
+
+    private final Offsets offsets;
+    private final Positions positions;
+    private final Clients clients;
+    private final BroadcastSubscriptions broadcasts;
+    private final StuckQueues stuck;
+    private final LogLimiter logLimiter;
+    private final Predicate<String> groups;
+
+    /**
+     * Creates the adapter.
+     *
+     * @param clients records which connection pulls which queue
+     * @param stuck records which queues are pulled
+     * @param logLimiter limits the log lines about rejected commits that came with pulls
+     * @param groups whether a group exists
+     */
+    public PulledOffsets(
+            Offsets offsets, Clients clients, StuckQueues stuck, LogLimiter logLimiter, Predicate<String> groups) {
+        this.offsets = offsets;
+        positions = offsets.positions();
+        this.clients = clients;
+        this.stuck = stuck;
+        this.logLimiter = logLimiter;
+        this.groups = groups;
+        broadcasts = new BroadcastSubscriptions(clients, positions.endLookups());
+    }
+
+    /** The broker starts, and has restored its members. */
+    void start(long nowMillis) {
+        broadcasts.start(nowMillis);
+    }
+
+    @Override
+    public void asked(String group, String topic, int queueId, long connectionId) {
+        clients.checkNotRefused(connectionId);
+        clients.asked(group, topic, queueId, connectionId);
+        positions.starts().pulling(group, topic, connectionId);
+    }
+
+    @Override
+    public void refused(String group, String topic, int queueId, long connectionId, String remark) {
+        stuck.refused(group, topic, queueId, connectionId, remark);
+    }
+
+    @Override
+    public @Nullable String generation(String topic, @Nullable String sent) {
+        return positions.canCheck(sent) ? positions.generation(topic) : null;
+    }
+
+    @Override
+    public @Nullable String clientId(String group, long connectionId) {
+        Member member = clients.member(group, connectionId);
+        return member == null ? null : member.clientId();
+    }
+
+    @Override
+    public boolean mayBlock(PullMessage pull, Caller caller) {
+        return positions.mayBlock(caller, Math.max(pull.queueOffset(), pull.commitOffset()));
+    }
+
+    @Override
+    public boolean isDoubted(PullMessage pull, Caller caller) {
+        return positions.isDoubted(caller, pull.queueOffset());
+    }
+
+    @Override
+    public Caller.Client broadcastingClient(String group, long connectionId) {
+        Member member = clients.member(group, connectionId);
+        if (member == null) {
+            return Caller.Client.LIBRARY_WITH_FIXED_FILE;
+        } else if (!member.membership().isPushed()) {
+            return Caller.Client.APPLICATION;
+        }
+        return member.language() == Language.JAVA && member.version() >= FIRST_TO_LOWER_ITS_FILE
+                ? Caller.Client.LIBRARY
+                : Caller.Client.LIBRARY_WITH_FIXED_FILE;
+    }
+
+    @Override
+    public Handover handover() {
+        return positions.handover();
+    }
+
+    @Override
+    public @Nullable Redirect decide(PullMessage pull, Caller caller) {
+        QueueName queue = new QueueName(caller.topic(), caller.queueId());
+        long connectionId = caller.connection().id();
+        // A consumer that is assigned its queues may pull before any heartbeat names its topic.
+        if (caller.kind() == Caller.Kind.LITE_PULL
+                && positions.endLookups().isFirstPull(caller)
+                && groups.test(caller.group())) {
+            positions.starts().restarted(caller.group(), caller.topic());
+        }
+        if (pull.has(PullMessage.COMMIT)) {
+            long offset = pull.commitOffset();
+            boolean isContinuation = clients.positions().committed(caller.group(), queue, connectionId, offset);
+            tryCommit(caller.group(), queue, offset, () -> positions.commit(caller, offset, isContinuation, false));
+        }
+        long groupOffset =
+                find(caller.group(), caller.topic(), caller.queueId()).orElse(0);
+        boolean isStale =
+                clients.positions().isStalePull(caller.group(), queue, connectionId, pull.queueOffset(), groupOffset);
+        return decide(pull, caller, isStale, Buffer.UNFINISHED);
+    }
+
+    @Override
+    public @Nullable Redirect decideAgain(PullMessage pull, Caller caller) {
+        return decide(pull, caller, false, Buffer.UNKNOWN);
+    }
+
+    private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale, Buffer ifBehind) {
+        long finishedTo = pull.has(PullMessage.COMMIT) ? pull.commitOffset() : 0;
+        Buffer buffer = finishedTo >= pull.queueOffset() ? Buffer.EMPTY : ifBehind;
+        SubscriptionTime subscribed =
+                caller.kind() == Caller.Kind.BROADCAST ? broadcasts.of(pull, caller) : SubscriptionTime.UNKNOWN;
+        Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer, subscribed);
+        if (redirect != null && redirect.crossesBreak() && logLimiter.allows()) {
+            LOG.warn(
+                    "consumer moved back because its offset is from before a break group=[{}] topic=[{}] queue=[{}]"
+                            + " offset=[{}] to=[{}]",
+                    Quoted.bounded(caller.group()),
+                    Quoted.bounded(caller.topic()),
+                    caller.queueId(),
+                    pull.queueOffset(),
+                    redirect.offset());
+        }
+        return redirect;
+    }
+
+    @Override
+    public OptionalLong find(String group, String topic, int queueId) {
+        return offsets.find(group, topic, queueId);
+    }
+
+    @Override
+    public void resume(String group, String topic, int queueId, long offset) {
+        offsets.resume(group, topic, queueId, offset);
+    }
+
+    @Override
+    public OptionalLong findReset(String group, String topic, int queueId) {
+        return offsets.findReset(group, topic, queueId);
+    }
+
+    @Override
+    public void endReset(String group, String topic, int queueId) {
+        offsets.followReset(group, topic, queueId);
+    }
+
+    @Override
+    public void seek(String group, String topic, int queueId, long offset) {
+        offsets.seek(group, topic, queueId, offset);
+    }
+
+    @Override
+    public void commit(String group, String topic, int queueId, long offset) {
+        tryCommit(
+                group,
+                new QueueName(topic, queueId),
+                offset,
+                () -> offsets.commit(group, topic, queueId, offset, true));
+    }
+
+    private void tryCommit(String group, QueueName queue, long offset, Runnable commit) {
+        try {
+            if (!groups.test(group)) {
+                throw new RequestFailed(
+                        ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                        "there is no such group yet; a heartbeat creates it, or mqadmin updateSubGroup");
+            }
+            commit.run();
+        } catch (RequestFailed refusal) {
+            // The pull is still served, because its response has no field for this error.
+            if (logLimiter.allows()) {
+                LOG.warn(
+                        "commit of a pull refused group=[{}] topic=[{}] queue=[{}] offset=[{}] reason=[{}]",
+                        Quoted.bounded(group),
+                        Quoted.bounded(queue.topic()),
+                        queue.queueId(),
+                        offset,
+                        refusal.remark());
+            }
+        }
+    }
+
+    @Override
+    public void pulled(String group, String topic, int queueId, long from, long next, long connectionId) {
+        positions.delivered(connectionId, group, topic, queueId, next);
+        if (groups.test(group)) {
+            offsets.pulled(group, topic, queueId, from, next);
+            if (next > from) {
+                positions.starts().delivered(group, topic, connectionId);
+            }
+            long groupOffset = find(group, topic, queueId).orElse(0);
+            clients.positions().pulled(group, new QueueName(topic, queueId), connectionId, from, next, groupOffset);
+            stuck.pulled(group, topic, queueId, connectionId);
+        }
+    }
+}

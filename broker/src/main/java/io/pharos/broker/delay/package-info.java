@@ -1,5 +1,0 @@
-/** Delayed messages. They wait in their own topic, with one queue for each delay level. */
-@NullMarked
-package io.pharos.broker.delay;
-
-import org.jspecify.annotations.NullMarked;

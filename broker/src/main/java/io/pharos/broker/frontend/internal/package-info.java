@@ -1,5 +1,0 @@
-/** The broker as a front end for another protocol sees it. */
-@NullMarked
-package io.pharos.broker.frontend.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The subscription groups of the broker, kept in Apache RocketMQ's {@code subscriptionGroup.json}. */
-@NullMarked
-package io.pharos.broker.group;
-
-import org.jspecify.annotations.NullMarked;

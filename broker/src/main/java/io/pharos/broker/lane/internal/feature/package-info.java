@@ -1,5 +1,0 @@
-/** Connects lanes to the broker. */
-@NullMarked
-package io.pharos.broker.lane.internal.feature;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.pharos.broker.position.internal;
-
-/** The topics that keep their messages until a consumer group has read them. Thread-safe; never blocks. */
-@FunctionalInterface
-public interface KeptTopics {
-    KeptTopics NONE = (group, topic) -> false;
-
-    boolean isKeptFor(String group, String topic);
-}

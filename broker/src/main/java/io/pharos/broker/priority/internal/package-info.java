@@ -1,9 +1,0 @@
-/**
- * Message priorities.
- *
- * <p>A resent dead letter, and a retry that Apache RocketMQ has left in a store, are delivered after all priorities.
- */
-@NullMarked
-package io.pharos.broker.priority.internal;
-
-import org.jspecify.annotations.NullMarked;

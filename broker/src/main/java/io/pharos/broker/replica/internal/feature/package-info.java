@@ -1,5 +1,0 @@
-/** Plugs a replica's role into a broker: a fixed one, or the one that a controller assigns. */
-@NullMarked
-package io.pharos.broker.replica.internal.feature;
-
-import org.jspecify.annotations.NullMarked;

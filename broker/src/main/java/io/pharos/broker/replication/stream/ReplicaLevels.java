@@ -1,0 +1,77 @@
+package io.pharos.broker.replication.stream;
+
+import io.pharos.broker.core.statelog.GroupLevel;
+import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A master's knowledge of its slaves' feature levels. It refuses slaves that are too old. Apache RocketMQ's slaves do not
+ * count, because they apply no state records at any level. Thread-safe.
+ */
+public final class ReplicaLevels {
+    private final GroupLevel level;
+    private final Consumer<OpenReplication> remember;
+    private final Map<Long, OpenReplication> latest = new ConcurrentHashMap<>();
+
+    /** {@code remember} is given each slave that connects, also one that is refused. */
+    public ReplicaLevels(GroupLevel level, Consumer<OpenReplication> remember) {
+        this.level = level;
+        this.remember = remember;
+    }
+
+    /** Records the level of a slave that opens a session, and refuses it if it is too old. May block. */
+    void admit(OpenReplication slave) {
+        level.admit(inUse -> {
+            latest.put(slave.id(), slave);
+            remember.accept(slave);
+            check(slave, inUse);
+        });
+    }
+
+    /** A new master may apply a higher level after it has admitted a slave. */
+    void recheck(long id) {
+        OpenReplication slave = latest.get(id);
+        if (slave != null) {
+            check(slave, level.inUse());
+        }
+    }
+
+    private static void check(OpenReplication slave, int inUse) {
+        Build build = slave.build();
+        if (build.featureLevel() < inUse) {
+            throw new RequestFailed(
+                    ResponseCode.NO_PERMISSION,
+                    "replica " + slave.id() + " supports feature level " + build.featureLevel()
+                            + ", and the group uses level " + inUse + "; upgrade that replica");
+        }
+    }
+
+    /** The other members of a group under a controller. An older controller knows no levels, so sessions count first. */
+    public List<GroupLevel.Peer> peersIn(@Nullable GroupState group) {
+        return group == null
+                ? List.of()
+                : group.members().stream()
+                        .filter(member -> member.id() != group.masterId())
+                        .map(member -> new GroupLevel.Peer(
+                                "replica " + member.id() + " at " + member.address(),
+                                levelOf(member),
+                                "run 'pharos replica remove " + group.name() + " " + member.id() + "'"))
+                        .toList();
+    }
+
+    private int levelOf(Member member) {
+        OpenReplication slave = latest.get(member.id());
+        return slave != null && slave.incarnation() >= member.incarnation()
+                ? slave.build().featureLevel()
+                : member.featureLevel();
+    }
+}

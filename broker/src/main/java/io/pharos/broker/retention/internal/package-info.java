@@ -1,9 +1,0 @@
-/**
- * Retention per topic.
- *
- * <p>A consumer that has already received an expired message can still send it back for a retry.
- */
-@NullMarked
-package io.pharos.broker.retention.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.pharos.broker.send.internal;
-
-import io.pharos.broker.message.internal.SendStages;
-import java.util.function.Consumer;
-
-/** What a send passes on its way to the store. {@code onSend} gets its topic, also if it is then refused. */
-public record SendPath(InflatedSends inflated, SendStages stages, Consumer<String> onSend) {}

@@ -1,5 +1,0 @@
-/** Plugs statistics into a broker. */
-@NullMarked
-package io.pharos.broker.stats.internal.feature;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The broker's statistics by topic and group: totals and recent rates. */
-@NullMarked
-package io.pharos.broker.stats;
-
-import org.jspecify.annotations.NullMarked;

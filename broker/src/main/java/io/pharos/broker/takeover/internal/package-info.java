@@ -1,5 +1,0 @@
-/** The check of a store that Apache RocketMQ wrote. Not public API. */
-@NullMarked
-package io.pharos.broker.takeover.internal;
-
-import org.jspecify.annotations.NullMarked;

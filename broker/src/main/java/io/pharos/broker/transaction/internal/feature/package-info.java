@@ -1,5 +1,0 @@
-/** Plugs transactions into a broker. */
-@NullMarked
-package io.pharos.broker.transaction.internal.feature;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The load that has the JVM load and compile a broker's code before clients need it. */
-@NullMarked
-package io.pharos.broker.warmup.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests of tables in files. */
+@NullMarked
+package io.pharos.broker.core.table;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of delayed messages. */
-@NullMarked
-package io.pharos.broker.delay;
-
-import org.jspecify.annotations.NullMarked;

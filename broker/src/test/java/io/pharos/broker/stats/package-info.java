@@ -1,5 +1,0 @@
-/** Tests of the statistics, with a manual clock. */
-@NullMarked
-package io.pharos.broker.stats;
-
-import org.jspecify.annotations.NullMarked;

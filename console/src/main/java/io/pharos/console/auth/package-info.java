@@ -1,0 +1,5 @@
+/** Users, roles and sessions. */
+@NullMarked
+package io.pharos.console.auth;
+
+import org.jspecify.annotations.NullMarked;

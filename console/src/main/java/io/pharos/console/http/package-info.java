@@ -1,0 +1,5 @@
+/** Routing, request checks, input parsing, auditing and static files. */
+@NullMarked
+package io.pharos.console.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The sample traffic of {@code pharos standalone --demo}, which the console's browser tests also use. */
-@NullMarked
-package io.pharos.console.internal.demo;
-
-import org.jspecify.annotations.NullMarked;

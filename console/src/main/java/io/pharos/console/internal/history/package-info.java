@@ -1,8 +1,0 @@
-/**
- * The figures of the console's charts. A {@link io.pharos.console.internal.history.Sampler} reads the counters of all brokers,
- * a {@code Recorder} turns their differences into frames, and {@link io.pharos.console.internal.history.History} keeps those.
- */
-@NullMarked
-package io.pharos.console.internal.history;
-
-import org.jspecify.annotations.NullMarked;

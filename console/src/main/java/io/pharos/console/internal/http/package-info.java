@@ -1,5 +1,0 @@
-/** Routing, request checks, input parsing, auditing and static files. */
-@NullMarked
-package io.pharos.console.internal.http;
-
-import org.jspecify.annotations.NullMarked;

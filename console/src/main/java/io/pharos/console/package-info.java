@@ -1,0 +1,5 @@
+/** Starts and stops the web console. */
+@NullMarked
+package io.pharos.console;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Elects masters and keeps sync state sets, on Apache Ratis. */
-@NullMarked
-package io.pharos.controller.internal;
-
-import org.jspecify.annotations.NullMarked;

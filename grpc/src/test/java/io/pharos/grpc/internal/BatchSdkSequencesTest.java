@@ -1,9 +1,0 @@
-package io.pharos.grpc.internal;
-
-/** {@link SdkSequencesTest} on batch topics. */
-class BatchSdkSequencesTest extends SdkSequencesTest {
-    @Override
-    void start(String... settings) throws Exception {
-        super.start(GrpcRig.withBatchTopics(settings));
-    }
-}

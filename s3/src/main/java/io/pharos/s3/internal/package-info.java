@@ -1,5 +1,0 @@
-/** Tiered storage in an S3 bucket, on the AWS SDK. */
-@NullMarked
-package io.pharos.s3.internal;
-
-import org.jspecify.annotations.NullMarked;

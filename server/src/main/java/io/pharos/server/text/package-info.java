@@ -1,0 +1,5 @@
+/** Reads configuration files as editors save them. */
+@NullMarked
+package io.pharos.server.text;
+
+import org.jspecify.annotations.NullMarked;

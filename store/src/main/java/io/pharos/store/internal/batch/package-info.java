@@ -1,5 +1,0 @@
-/** Stores the batch of a producer without objects for each of its messages. */
-@NullMarked
-package io.pharos.store.internal.batch;
-
-import org.jspecify.annotations.NullMarked;

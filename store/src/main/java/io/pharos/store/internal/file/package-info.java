@@ -1,5 +1,0 @@
-/** File access shared by the parts of the store. */
-@NullMarked
-package io.pharos.store.internal.file;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.pharos.store.internal.object;
-
-/**
- * An object's description.
- *
- * @param size in bytes
- * @param modifiedMillis when it was stored, by the object store's clock
- */
-public record ObjectInfo(String key, long size, long modifiedMillis) {}

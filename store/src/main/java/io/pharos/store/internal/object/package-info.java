@@ -1,5 +1,0 @@
-/** Object storage for tiered storage: a directory, or an S3 bucket through the module {@code pharos-s3}. */
-@NullMarked
-package io.pharos.store.internal.object;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commit log as replication sees it. */
-@NullMarked
-package io.pharos.store.internal.replica;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tiered storage: packs in an object store, their catalog, and reads from them. */
-@NullMarked
-package io.pharos.store.internal.tier;
-
-import org.jspecify.annotations.NullMarked;

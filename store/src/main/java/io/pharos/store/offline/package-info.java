@@ -1,0 +1,5 @@
+/** Reads a store that is not open. */
+@NullMarked
+package io.pharos.store.offline;
+
+import org.jspecify.annotations.NullMarked;
