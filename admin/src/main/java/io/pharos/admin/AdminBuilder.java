@@ -75,9 +75,9 @@ public final class AdminBuilder {
 
     /** Creates the admin. Connections are opened on first use. */
     public PharosAdmin connect() {
-        AdminClient client = Session.translate(() -> AdminClient.forTopicsAndGroups(
+        AdminClient client = AdminSession.translate(() -> AdminClient.forTopicsAndGroups(
                 new AdminConfig(nameServers, requestTimeout, tls, credential), Clock.system()));
         client.leaveOut(retiredBrokers);
-        return new PharosAdmin(new Session(client, new Scope(cluster, List.of())));
+        return new PharosAdmin(new AdminSession(client, new Scope(cluster, List.of())));
     }
 }

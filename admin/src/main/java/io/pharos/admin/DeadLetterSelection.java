@@ -19,11 +19,11 @@ import java.util.function.Supplier;
  * }</pre>
  */
 public final class DeadLetterSelection {
-    private final Session session;
+    private final AdminSession session;
     private final String group;
     private final LetterFilter filter;
 
-    DeadLetterSelection(Session session, String group, LetterFilter filter) {
+    DeadLetterSelection(AdminSession session, String group, LetterFilter filter) {
         this.session = session;
         this.group = group;
         this.filter = filter;
@@ -69,7 +69,7 @@ public final class DeadLetterSelection {
     }
 
     private DeadLetterSelection with(Supplier<LetterFilter> next) {
-        return new DeadLetterSelection(session, group, Session.translate(next));
+        return new DeadLetterSelection(session, group, AdminSession.translate(next));
     }
 
     /** The oldest ones, up to a limit from 1 to 10,000. */

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * if it fails.
  */
 public final class Groups {
-    private final Session session;
+    private final AdminSession session;
     private final GroupAdmin groups;
 
-    Groups(Session session) {
+    Groups(AdminSession session) {
         this.session = session;
         groups = new GroupAdmin(session.client());
     }
@@ -170,7 +170,7 @@ public final class Groups {
      */
     public void delete(String group) {
         String cluster = session.scope().cluster();
-        Session.requireSuccess(
+        AdminSession.requireSuccess(
                 session.runChange(() -> NameCleanup.deleteGroup(session.client(), cluster, group)).stream());
     }
 

@@ -1,8 +1,8 @@
 package io.pharos.admin;
 
+import io.pharos.admin.internal.cluster.Availability;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
-import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.declaration.AdminAccess;
 import io.pharos.admin.internal.rpc.Outcome;
 import java.util.List;
@@ -21,12 +21,12 @@ import java.util.Optional;
  * }</pre>
  */
 public final class PharosAdmin implements AutoCloseable {
-    private final Session session;
+    private final AdminSession session;
     private final Topics topics;
     private final Groups groups;
     private final Timers timers;
 
-    PharosAdmin(Session session) {
+    PharosAdmin(AdminSession session) {
         this.session = session;
         topics = new Topics(session);
         groups = new Groups(session);
@@ -74,9 +74,9 @@ public final class PharosAdmin implements AutoCloseable {
      * @throws AdminFailure if no name server responds, or a broker denies this caller
      */
     public List<BrokerHealth> brokers() {
-        Session whole = new Session(session.client().withWholeView(), session.scope());
+        AdminSession whole = new AdminSession(session.client().withWholeView(), session.scope());
         ClusterSnapshot cluster =
-                Session.translate(() -> ClusterSnapshot.read(whole.members().requireResponse(), true));
+                AdminSession.translate(() -> ClusterSnapshot.read(whole.members().requireResponse(), true));
         session.requireBrokers(
                 cluster.failures().stream().filter(Outcome::isDenial).toList());
         return cluster.members().stream()
@@ -85,8 +85,8 @@ public final class PharosAdmin implements AutoCloseable {
                 .toList();
     }
 
-    private static Optional<String> problem(BrokerGroup group, Verdict verdict) {
-        return verdict.status() == Verdict.Status.OK
+    private static Optional<String> problem(BrokerGroup group, Availability verdict) {
+        return verdict.status() == Availability.Status.OK
                 ? Optional.empty()
                 : Optional.of(group.name() + " " + verdict.reason());
     }

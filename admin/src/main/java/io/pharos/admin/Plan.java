@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * }</pre>
  */
 public final class Plan {
-    private final Session session;
+    private final AdminSession session;
     private final List<Effect> effects;
     private final Supplier<List<Outcome>> change;
 
@@ -35,17 +35,17 @@ public final class Plan {
     public record Effect(
             String topic, String broker, int queueId, long from, long to, long messages, Optional<String> messageId) {}
 
-    Plan(Session session, List<Effect> effects, Supplier<List<Outcome>> change) {
+    Plan(AdminSession session, List<Effect> effects, Supplier<List<Outcome>> change) {
         this.session = session;
         this.effects = List.copyOf(effects);
         this.change = change;
     }
 
-    static Plan of(Session session, Supplier<Repair> planner) {
+    static Plan of(AdminSession session, Supplier<Repair> planner) {
         Repair repair = session.run(planner);
         return new Plan(
                 session,
-                Session.translate(repair::preview).stream()
+                AdminSession.translate(repair::preview).stream()
                         .map(at -> new Effect(
                                 at.topic(),
                                 at.broker(),

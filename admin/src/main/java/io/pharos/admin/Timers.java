@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * includes a broker group that is down.
  */
 public final class Timers {
-    private final Session session;
+    private final AdminSession session;
     private final TimerAdmin timers;
 
-    Timers(Session session) {
+    Timers(AdminSession session) {
         this.session = session;
         timers = new TimerAdmin(session.client());
     }

@@ -14,10 +14,10 @@ import java.util.Map;
 
 /** The topics of a cluster. Thread-safe. Every method blocks, and throws {@link AdminFailure} if it fails. */
 public final class Topics {
-    private final Session session;
+    private final AdminSession session;
     private final TopicAdmin topics;
 
-    Topics(Session session) {
+    Topics(AdminSession session) {
         this.session = session;
         topics = new TopicAdmin(session.client());
     }
@@ -91,7 +91,7 @@ public final class Topics {
 
     /** Deletes a topic with its messages, its quota and users' rights on exactly this name. Every server must be running. */
     public void delete(String topic) {
-        Session.requireSuccess(
+        AdminSession.requireSuccess(
                 session
                         .runChange(() -> NameCleanup.deleteTopic(
                                 session.client(), session.scope().cluster(), topic))

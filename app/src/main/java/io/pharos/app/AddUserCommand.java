@@ -8,7 +8,7 @@ import io.pharos.app.cli.ClientCommand;
 import io.pharos.app.cli.Environment;
 import io.pharos.app.cli.Terminal;
 import io.pharos.app.messaging.LineReader;
-import io.pharos.console.auth.Role;
+import io.pharos.console.auth.UserRole;
 import io.pharos.console.auth.UsersFile;
 import java.io.Console;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class AddUserCommand implements Callable<Integer> {
     private Path file = Path.of("");
 
     @Option(names = "--role", paramLabel = "ROLE", description = "viewer (default) or operator.")
-    private Role role = Role.VIEWER;
+    private UserRole role = UserRole.VIEWER;
 
     @Override
     public Integer call() {

@@ -1,6 +1,6 @@
 package io.pharos.app;
 
-import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.extension.RouteExplanation.Broker;
 import io.pharos.protocol.extension.RouteExplanation.Left;
@@ -66,7 +66,7 @@ final class ExplanationText {
         }
     }
 
-    private static String fence(Decision fence) {
+    private static String fence(FenceDecision fence) {
         String credential = fence.by().credential();
         return "fence of " + fence.key().shown()
                 + (fence.reason().isEmpty() ? "" : ": " + fence.reason())

@@ -133,9 +133,9 @@ public final class Main {
         return execute(line, err, args);
     }
 
-    /** See {@link Arguments#normalize}. */
+    /** See {@link ArgumentRewriter#normalize}. */
     static String[] normalized(String[] typed) {
-        return Arguments.normalize(
+        return ArgumentRewriter.normalize(
                 typed,
                 name -> commands().getOrDefault(name, Object::new).get() instanceof CommandGroup,
                 name -> SERVERS.contains(name) || name.equals("push"));

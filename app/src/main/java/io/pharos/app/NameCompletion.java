@@ -27,7 +27,7 @@ final class NameCompletion extends ClientCommand {
             return args;
         }
         List<String> all = new ArrayList<>(typed);
-        all.addAll(2, Arguments.sharedIn(typed));
+        all.addAll(2, ArgumentRewriter.sharedIn(typed));
         return all.toArray(String[]::new);
     }
 

@@ -17,7 +17,7 @@ import io.pharos.app.fixture.ServerProcess;
 import io.pharos.base.Clock;
 import io.pharos.console.Console;
 import io.pharos.console.ConsoleConfig;
-import io.pharos.console.auth.Sessions;
+import io.pharos.console.auth.Logins;
 import io.pharos.console.auth.UsersFile;
 import io.pharos.console.demo.DemoShop;
 import io.pharos.remoting.TlsClientConfig;
@@ -202,7 +202,7 @@ class ConsoleCommandTest {
         assertThat(run(input.getBytes(encoding), "console add-user ann --users " + file))
                 .isZero();
 
-        assertThat(new Sessions(UsersFile.open(file), Clock.system()).login("ann", "上海 password", "here"))
+        assertThat(new Logins(UsersFile.open(file), Clock.system()).login("ann", "上海 password", "here"))
                 .isPresent();
     }
 

@@ -24,13 +24,13 @@ import io.pharos.broker.storage.store.StorageFeature;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.Handler;
 import io.pharos.remoting.Interceptor;
 import io.pharos.remoting.LogLimiter;
 import io.pharos.remoting.RemotingObserver;
 import io.pharos.remoting.RemotingServer;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.RemotingSetup;
@@ -80,7 +80,7 @@ final class Assembly implements Contributions {
     private final List<Runnable> starts = new ArrayList<>();
     private final Map<StopStage, Deque<Consumer<StopReport>>> stops = new EnumMap<>(StopStage.class);
     private RemotingObserver observer;
-    private volatile @Nullable Dispatcher dispatcher;
+    private volatile @Nullable RequestDispatcher dispatcher;
 
     /** Starts with the storage feature, which holds the state and the role of all others. */
     Assembly(LiveConfig config, StorageFeature storage, AccessRules access, BrokerThreads threads, Arrivals arrivals) {
@@ -132,7 +132,7 @@ final class Assembly implements Contributions {
     RemotingServer.Builder recover(LogLimiter logLimiter) throws IOException {
         pipeline.handlers().otherwise(Unsupported::reason);
         RequestTable table = pipeline.build();
-        dispatcher = new Dispatcher(table, logLimiter);
+        dispatcher = new RequestDispatcher(table, logLimiter);
         for (Task recovery : recoveries) {
             recovery.run();
         }
@@ -194,7 +194,7 @@ final class Assembly implements Contributions {
     }
 
     @Override
-    public Supplier<Dispatcher> dispatcher() {
+    public Supplier<RequestDispatcher> dispatcher() {
         return () -> Objects.requireNonNull(dispatcher, "dispatcher");
     }
 

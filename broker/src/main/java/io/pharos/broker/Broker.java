@@ -15,7 +15,7 @@ import io.pharos.broker.core.settings.LiveConfig;
 import io.pharos.broker.frontend.FrontEndFeature;
 import io.pharos.broker.frontend.bridge.BrokerCore;
 import io.pharos.broker.replication.replica.ReplicationFeature;
-import io.pharos.broker.replication.stream.Promotion;
+import io.pharos.broker.replication.stream.PromotionRecord;
 import io.pharos.broker.retention.tier.PendingRestore;
 import io.pharos.broker.state.access.AccessControl;
 import io.pharos.broker.state.access.AccessFeature;
@@ -78,7 +78,7 @@ public final class Broker implements AutoCloseable {
         this.threads = threads;
         Clock clock = threads.clock();
         // First, because it changes the role that the others read.
-        Promotion promotion = new Promotion(config);
+        PromotionRecord promotion = new PromotionRecord(config);
         AccessSetup planes = access(config.get(), threads.persistence(), clock);
         AccessControl users = new AccessControl(
                 config, planes.credentials(), task -> threads.persistence().schedule(Duration.ZERO, task), clock);

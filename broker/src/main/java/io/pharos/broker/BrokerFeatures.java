@@ -56,7 +56,7 @@ import io.pharos.broker.replication.replica.MigrationFeature;
 import io.pharos.broker.replication.replica.ReplicationFeature;
 import io.pharos.broker.replication.replica.StoreChangeFeature;
 import io.pharos.broker.replication.stream.ApacheMaster;
-import io.pharos.broker.replication.stream.Promotion;
+import io.pharos.broker.replication.stream.PromotionRecord;
 import io.pharos.broker.retention.hold.HoldsFeature;
 import io.pharos.broker.retention.policy.Purger;
 import io.pharos.broker.retention.policy.RetentionFeature;
@@ -147,7 +147,7 @@ final class BrokerFeatures {
         store = storage.store();
     }
 
-    void addAll(AccessControl users, Promotion promotion) throws IOException {
+    void addAll(AccessControl users, PromotionRecord promotion) throws IOException {
         State state = addState(users);
         Consumers consumers = addClientsAndPulls(state);
         Sends sends = addSends(state, consumers);
@@ -349,7 +349,7 @@ final class BrokerFeatures {
         features.add(new LossesFeature(storage, features.feature(RetentionFeature.class), repairs, context.clock()));
     }
 
-    private void addOperations(State state, Consumers consumers, Pops pops, Promotion promotion) throws IOException {
+    private void addOperations(State state, Consumers consumers, Pops pops, PromotionRecord promotion) throws IOException {
         FrontEndFeature frontEnds = pops.frontEnds;
         features.add(new AdministrationFeature(
                 context,

@@ -18,8 +18,8 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.route.TopicConfig;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.ServerMetrics;
 import io.pharos.testkit.ManualClock;
@@ -162,7 +162,7 @@ class ClientsFeatureTest {
                         connection -> false)
                 .enter(table, Runnable::run);
         GetConsumerConnectionList request = new GetConsumerConnectionList("g");
-        Reply reply = new Dispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20))
+        Reply reply = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20))
                 .dispatch(asking, Command.request(request.spec().code(), 1, request.toExt(), request.body()))
                 .toCompletableFuture()
                 .join();

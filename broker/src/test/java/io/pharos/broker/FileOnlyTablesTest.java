@@ -3,7 +3,7 @@ package io.pharos.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
-import io.pharos.broker.consume.pull.Progress;
+import io.pharos.broker.consume.pull.PullProgress;
 import io.pharos.broker.consume.pull.PullSettings;
 import io.pharos.broker.send.delay.DelayedMessages;
 import io.pharos.broker.send.delay.WaitingRoom;
@@ -77,7 +77,7 @@ class FileOnlyTablesTest {
     @Test
     void pullsCommitAndFollowAResetWithAProgramsOwnProgress() throws IOException {
         try (MessagingFixture broker =
-                new MessagingFixture(directory, new PullSettings(true, 1_000, true, 100), false, Progress.class)) {
+                new MessagingFixture(directory, new PullSettings(true, 1_000, true, 100), false, PullProgress.class)) {
             broker.ask(MessagingFixture.message("T", "", "body"));
 
             broker.ask(committingPullAt(1));

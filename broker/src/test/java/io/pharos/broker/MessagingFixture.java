@@ -12,8 +12,8 @@ import io.pharos.broker.client.session.RetryGroups;
 import io.pharos.broker.client.session.StuckQueues;
 import io.pharos.broker.client.stats.PullObserver;
 import io.pharos.broker.client.stats.SendObserver;
-import io.pharos.broker.consume.pull.Progress;
 import io.pharos.broker.consume.pull.PullHandlers;
+import io.pharos.broker.consume.pull.PullProgress;
 import io.pharos.broker.consume.pull.PullRules;
 import io.pharos.broker.consume.pull.PullSettings;
 import io.pharos.broker.consume.pull.PulledOffsets;
@@ -40,8 +40,8 @@ import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.Found;
 import io.pharos.store.MessageStore;
@@ -126,14 +126,14 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
     private final Clients clients;
     private final MasterLog log;
     private final MasterLog offsetLog;
-    private final Dispatcher dispatcher;
+    private final RequestDispatcher dispatcher;
 
     public MessagingFixture(Path folder) throws IOException {
         this(folder, new PullSettings(true, 1_000, true, 100), false);
     }
 
     public MessagingFixture(Path folder, PullSettings settings, boolean syncFlush) throws IOException {
-        this(folder, settings, syncFlush, Progress.class, PullPositions.class);
+        this(folder, settings, syncFlush, PullProgress.class, PullPositions.class);
     }
 
     /** Pulls see the offsets only through the given interfaces. */
@@ -198,24 +198,24 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
         new SendHandlers(sending, retrying).enter(table, counted, task -> disk.execute(task));
         new ReplyHandlers(sending, requesters::get, clock).enter(table, counted);
         new PullHandlers(pulling).enter(table);
-        dispatcher = new Dispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
+        dispatcher = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     /** A broker's own adapter, with its refusals added to {@link #heard}. */
-    private Progress progress(Class<?>... views) {
+    private PullProgress progress(Class<?>... views) {
         StuckQueues stuck = new StuckQueues(
                 clients,
                 1_000,
                 Duration.ZERO,
                 new StuckQueues.Rules(topics::writeQueues, (group, topic) -> null),
                 clock);
-        Progress real = new PulledOffsets(
+        PullProgress real = new PulledOffsets(
                 offsets,
                 clients,
                 stuck,
                 new LogLimiter(clock, "commits", Duration.ofSeconds(10), 20),
                 group -> groupExists());
-        return (Progress) Proxy.newProxyInstance(getClass().getClassLoader(), views, (proxy, method, arguments) -> {
+        return (PullProgress) Proxy.newProxyInstance(getClass().getClassLoader(), views, (proxy, method, arguments) -> {
             if (method.getName().equals("refused")) {
                 heard.add("refused %s %s %s %s".formatted(arguments[0], arguments[1], arguments[2], arguments[4]));
             }

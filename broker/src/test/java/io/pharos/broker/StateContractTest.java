@@ -12,7 +12,7 @@ import io.pharos.broker.core.statelog.StateRecords;
 import io.pharos.broker.core.statelog.TableChange;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.route.DataVersion;
-import io.pharos.store.tier.Compression;
+import io.pharos.store.tier.ZstdFrames;
 import io.pharos.testcluster.Directories;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
@@ -338,7 +338,7 @@ class StateContractTest {
 
     /** The kind of most records is at their start. */
     static Stream<String> unknownRecords() {
-        byte[] catalogChange = Compression.compress(HexFormat.of().parseHex(UNKNOWN));
+        byte[] catalogChange = ZstdFrames.compress(HexFormat.of().parseHex(UNKNOWN));
         return Stream.concat(
                 components().stream()
                         .filter(component -> !WITHOUT_KINDS.contains(component))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.config.ReplicationKeys;
 import io.pharos.broker.core.settings.LiveConfig;
-import io.pharos.broker.replication.stream.Promotion;
+import io.pharos.broker.replication.stream.PromotionRecord;
 import io.pharos.testkit.ManualClock;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -29,11 +29,11 @@ class StoredPromotionTest {
         }
         LiveConfig config = slaveIn("stored");
 
-        assertThat(new Promotion(config).isUnfinished()).isEqualTo(unfinished);
+        assertThat(new PromotionRecord(config).isUnfinished()).isEqualTo(unfinished);
         assertThat(config.get().get(BrokerKeys.BROKER_ROLE)).isEqualTo(role);
         assertThat(config.get().get(ReplicationKeys.BROKER_ID)).isZero();
 
-        Promotion written = new Promotion(slaveIn("written"));
+        PromotionRecord written = new PromotionRecord(slaveIn("written"));
         written.record(role.equals("SYNC_MASTER"));
         if (!unfinished) {
             written.recordRegistration();

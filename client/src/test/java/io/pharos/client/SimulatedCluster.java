@@ -6,8 +6,8 @@ import io.pharos.client.internal.Children;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Namespace;
 import io.pharos.client.internal.Route;
-import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
+import io.pharos.client.internal.SharedRoutes;
 import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Command;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Routes, brokers and time under a test's control. Single-threaded. */
-public final class SimulatedCluster implements Routes, Rpc {
+public final class SimulatedCluster implements SharedRoutes, Rpc {
     public final ManualClock clock = new ManualClock();
     public final ManualScheduler scheduler = new ManualScheduler(clock);
     public final List<Call> calls = new ArrayList<>();

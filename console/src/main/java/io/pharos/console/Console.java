@@ -5,7 +5,7 @@ import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
 import io.pharos.base.Clock;
 import io.pharos.console.api.ClusterApi;
-import io.pharos.console.auth.Sessions;
+import io.pharos.console.auth.Logins;
 import io.pharos.console.auth.UsersFile;
 import io.pharos.console.http.Assets;
 import io.pharos.console.http.RequestGuard;
@@ -142,7 +142,7 @@ public final class Console implements AutoCloseable {
 
         Set<String> hostNames = new HashSet<>(config.hostNames());
         hostNames.add(config.listen().getHostString());
-        Sessions sessions = new Sessions(users, config.signIn().clusterUsers() ? cluster.users() : null, clock);
+        Logins sessions = new Logins(users, config.signIn().clusterUsers() ? cluster.users() : null, clock);
         Assets assets = new Assets(config.prefix());
         javalin.routes.before(new RequestGuard(config.hasLogin(), hostNames, assets.importMapHash()));
         Router router = new Router(javalin.routes, sessions, config.signIn());

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
-import io.pharos.console.auth.Role;
+import io.pharos.console.auth.UserRole;
 import io.pharos.console.auth.UsersFile;
 import io.pharos.suite.internal.Tags;
 import io.pharos.testkit.LogLines;
@@ -52,8 +52,8 @@ class AccessTest {
         cluster = new ConsoleFixture(directory);
         broker = cluster.startBroker("broker-a", Map.of());
         Path users = directory.resolve("users");
-        UsersFile.put(users, "olga", Role.OPERATOR, "olgas password");
-        UsersFile.put(users, "vera", Role.VIEWER, "veras password");
+        UsersFile.put(users, "olga", UserRole.OPERATOR, "olgas password");
+        UsersFile.put(users, "vera", UserRole.VIEWER, "veras password");
         open = cluster.startConsole();
         withLogin = cluster.startConsole(users, Set.of("Console.example"), ConsoleFixture.TIMEOUT);
     }

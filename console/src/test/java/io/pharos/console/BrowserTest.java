@@ -20,7 +20,7 @@ import io.pharos.admin.internal.message.MessageFinder;
 import io.pharos.client.PharosClient;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
-import io.pharos.console.auth.Role;
+import io.pharos.console.auth.UserRole;
 import io.pharos.console.auth.UsersFile;
 import io.pharos.console.demo.DemoShop;
 import io.pharos.protocol.broker.GroupConfig;
@@ -745,7 +745,7 @@ class BrowserTest {
     @Test
     void viewerLogsInAndUsesKeyboardLanguageAndTheme(@TempDir Path directory) throws Exception {
         Path users = directory.resolve("users");
-        UsersFile.put(users, "vera", Role.VIEWER, "veras password");
+        UsersFile.put(users, "vera", UserRole.VIEWER, "veras password");
         url = cluster.startConsole(users, Set.of(), ConsoleFixture.TIMEOUT).url();
 
         open("/");

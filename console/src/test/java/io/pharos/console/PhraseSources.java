@@ -92,7 +92,7 @@ final class PhraseSources {
             "TopicKeys",
             "TraceRecords",
             "UnorderedRead",
-            "Verdict");
+            "Availability");
 
     /** Only the command line prints these. */
     private static final Set<String> NOTES = Set.of("Doctor#inactiveCatalogs", "LossChecks#noteOnAbandoned");

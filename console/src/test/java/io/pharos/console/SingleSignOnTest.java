@@ -11,8 +11,8 @@ import com.microsoft.playwright.options.Cookie;
 import io.pharos.admin.PharosAdmin;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
-import io.pharos.console.auth.Role;
 import io.pharos.console.auth.SignIn;
+import io.pharos.console.auth.UserRole;
 import io.pharos.console.auth.UsersFile;
 import io.pharos.console.http.PathPrefix;
 import io.pharos.remoting.access.AddressList;
@@ -123,7 +123,7 @@ class SingleSignOnTest {
 
     private Console startConsole(TestCluster cluster) throws IOException {
         Path users = directory.resolve("users");
-        UsersFile.put(users, NAME, Role.VIEWER, PASSWORD);
+        UsersFile.put(users, NAME, UserRole.VIEWER, PASSWORD);
         Console console = Console.bind(
                 new ConsoleConfig(
                         new AdminConfig(cluster.nameServerAddresses(), ConsoleFixture.TIMEOUT, null, null),

@@ -16,8 +16,8 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.admin.internal.topic.TopicExtension;
-import io.pharos.console.auth.Role;
 import io.pharos.console.auth.SignIn;
+import io.pharos.console.auth.UserRole;
 import io.pharos.console.auth.UsersFile;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.broker.GroupForbidden;
@@ -367,7 +367,7 @@ class TeamsTest {
     @Test
     void nginxNamesTheUser() throws Exception {
         Path users = directory.resolve("users");
-        UsersFile.put(users, "vera", Role.VIEWER, "veras password");
+        UsersFile.put(users, "vera", UserRole.VIEWER, "veras password");
         String manual = Files.readString(Path.of("../docs/start/console.md"));
         String location = manual.split("```nginx|```(?=\\s+The proxy)", -1)[1]
                 .replace(

@@ -2,8 +2,8 @@ package io.pharos.controller;
 
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.LogState;
-import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import java.time.Duration;
@@ -101,12 +101,12 @@ final class Contacts {
         listeningSinceNanos = nowNanos;
     }
 
-    void refuses(Member member) {
+    void refuses(GroupReplica member) {
         refusing.add(member.incarnation());
     }
 
     /** Drops the last heartbeat of a removed member. It could otherwise register the member again, or affect an election. */
-    void forget(Member member) {
+    void forget(GroupReplica member) {
         Contact contact = byToken.remove(member.token());
         if (contact != null) {
             contact.response.completeExceptionally(
@@ -118,14 +118,14 @@ final class Contacts {
         byToken.values().removeIf(contact -> nowNanos - contact.receivedNanos > EXPIRY_NANOS + contact.timeoutNanos());
     }
 
-    private @Nullable Contact of(Member member) {
+    private @Nullable Contact of(GroupReplica member) {
         Contact contact = byToken.get(member.token());
         return contact != null && contact.heartbeat.identity().incarnation() == member.incarnation() ? contact : null;
     }
 
     /** The heartbeat of a member that is known to be alive; otherwise null. */
     @Nullable
-    Contact alive(Member member, long nowNanos) {
+    Contact alive(GroupReplica member, long nowNanos) {
         Contact contact = of(member);
         return contact != null
                         && !refusing.contains(member.incarnation())
@@ -134,13 +134,13 @@ final class Contacts {
                 : null;
     }
 
-    long nanosSinceHeartbeat(Member member, long nowNanos) {
+    long nanosSinceHeartbeat(GroupReplica member, long nowNanos) {
         Contact contact = of(member);
         return contact == null ? Long.MAX_VALUE : nowNanos - contact.receivedNanos;
     }
 
     /** Whether a member is known to be dead. For a while, a new leader considers a member neither dead nor alive. */
-    boolean isDead(Member member, long nowNanos) {
+    boolean isDead(GroupReplica member, long nowNanos) {
         Contact contact = of(member);
         long timeout = contact != null
                 ? contact.timeoutNanos()

@@ -8,16 +8,16 @@ import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.ChangeController;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
-import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.controller.KnowsGroup;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ResetController;
-import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.internal.controller.VoterRequest;
 import io.pharos.protocol.internal.mirror.PromoteRegion;
 import io.pharos.protocol.internal.replication.Build;
@@ -83,7 +83,7 @@ public final class Controller implements AutoCloseable {
                             ResetController.SPEC,
                             PromoteRegion.SPEC)));
 
-    private final Membership membership;
+    private final CurrentControllers membership;
     private final AddressList allowed;
     private final ControllerState state = new ControllerState();
     private final EventLoop loop = new EventLoop("controller");
@@ -93,7 +93,7 @@ public final class Controller implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>(List.of(changes, lookups, loop));
     private final RemotingClient client;
     private final Formation formation;
-    private final KnownGroups known;
+    private final KnownBrokerGroups known;
     private final Elector elector;
     private volatile long term = -1;
     private volatile boolean closed;
@@ -114,14 +114,14 @@ public final class Controller implements AutoCloseable {
                     ? directory
                     : config.place(ControllerKeys.STORE_PATH);
             Files.createDirectories(root);
-            membership = new Membership(voters, root.resolve("roster"));
+            membership = new CurrentControllers(voters, root.resolve("roster"));
             String bind = config.get(ServerKeys.BIND_ADDRESS);
             checkPort(bind, voters.raftPort());
             AccessSetup access = AccessSetup.of(config, PLANES, clock, forming, SecretKeys.admitsOnlyServers(config));
             client = new RemotingClient("controller", RemotingSetup.ofClient(config), clock, loop);
             opened.push(client);
             Peers peers = new RemotingPeers(client, access.peerCredential());
-            known = new KnownGroups(directory.resolveSibling("known-groups"), state, membership::voters, peers);
+            known = new KnownBrokerGroups(directory.resolveSibling("known-groups"), state, membership::voters, peers);
             elector = new Elector(new RaftStore(), known, this::execute, clock, this::refusesConnections);
             PeerFilter filter = new PeerFilter(
                     membership::voters, allowed, new LogLimiter(clock, "refused Raft calls", CHECK_PERIOD, 1));
@@ -227,10 +227,10 @@ public final class Controller implements AutoCloseable {
 
     /** Each response names all voters, so that a broker needs only one address. */
     private CompletionStage<Reply> heartbeat(ReplicaHeartbeat request, Exchange exchange) {
-        Roster roster = membership.roster();
+        ControllerList roster = membership.roster();
         ExtFields peers = ExtFields.builder()
                 .put("peers", membership.votersOf(roster).peers())
-                .put(Roster.VERSION_KEY, roster.version())
+                .put(ControllerList.VERSION_KEY, roster.version())
                 .build();
         return CompletableFuture.completedFuture(request)
                 .thenCompose(
@@ -319,7 +319,7 @@ public final class Controller implements AutoCloseable {
     }
 
     private CompletionStage<Reply> elect(ElectMaster request, Exchange exchange) {
-        GroupState before = state.find(request.brokerName());
+        BrokerGroupState before = state.find(request.brokerName());
         Who caller = Who.of(exchange);
         return elector.elect(request).thenApply(group -> {
             Audit.changed(
@@ -333,7 +333,7 @@ public final class Controller implements AutoCloseable {
     }
 
     private CompletionStage<Reply> promote(PromoteRegion request, Exchange exchange) {
-        GroupState before = state.find(request.brokerName());
+        BrokerGroupState before = state.find(request.brokerName());
         Who caller = Who.of(exchange);
         return elector.promote(request).thenApply(group -> {
             Audit.changed(
@@ -409,17 +409,17 @@ public final class Controller implements AutoCloseable {
 
     private final class RaftStore implements GroupStore {
         @Override
-        public @Nullable GroupState find(String name) {
+        public @Nullable BrokerGroupState find(String name) {
             return state.find(name);
         }
 
         @Override
-        public Collection<GroupState> all() {
+        public Collection<BrokerGroupState> all() {
             return state.all();
         }
 
         @Override
-        public CompletableFuture<Void> propose(GroupState next) {
+        public CompletableFuture<Void> propose(BrokerGroupState next) {
             RaftNode node = formation.node();
             return node == null
                     ? CompletableFuture.failedFuture(new IOException("the controller's Raft log has failed"))

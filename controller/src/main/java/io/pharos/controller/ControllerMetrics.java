@@ -1,6 +1,6 @@
 package io.pharos.controller;
 
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.server.ServerMetrics;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -15,9 +15,9 @@ final class ControllerMetrics {
                 state,
                 "pharos_controller_master_id",
                 "Id of the group's master; 0 for none.",
-                GroupState::masterId);
+                BrokerGroupState::masterId);
         perGroup(
-                metrics, state, "pharos_controller_master_epoch", "Grows with each election.", GroupState::masterEpoch);
+                metrics, state, "pharos_controller_master_epoch", "Grows with each election.", BrokerGroupState::masterEpoch);
         perGroup(
                 metrics,
                 state,
@@ -27,7 +27,7 @@ final class ControllerMetrics {
     }
 
     private static void perGroup(
-            ServerMetrics metrics, ControllerState state, String name, String help, ToLongFunction<GroupState> value) {
+            ServerMetrics metrics, ControllerState state, String name, String help, ToLongFunction<BrokerGroupState> value) {
         metrics.gauges(
                 name,
                 help,

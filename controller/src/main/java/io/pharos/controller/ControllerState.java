@@ -1,7 +1,7 @@
 package io.pharos.controller;
 
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Roster;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -22,18 +22,18 @@ public final class ControllerState {
     /**
      * An entry with a roster starts with this state, which no build applies. An older build ignores the bytes after it.
      */
-    private static final GroupState NO_GROUP = new GroupState("", "", 0, 0, 0, 0, 0, 0, List.of());
+    private static final BrokerGroupState NO_GROUP = new BrokerGroupState("", "", 0, 0, 0, 0, 0, 0, List.of());
 
-    private final Map<String, GroupState> groups = new ConcurrentHashMap<>();
-    private volatile Roster roster = Roster.NONE;
+    private final Map<String, BrokerGroupState> groups = new ConcurrentHashMap<>();
+    private volatile ControllerList roster = ControllerList.NONE;
 
     /** A log entry. */
-    record Entry(GroupState group, Roster roster) {
-        Entry(GroupState group) {
-            this(group, Roster.NONE);
+    record Entry(BrokerGroupState group, ControllerList roster) {
+        Entry(BrokerGroupState group) {
+            this(group, ControllerList.NONE);
         }
 
-        Entry(Roster roster) {
+        Entry(ControllerList roster) {
             this(NO_GROUP, roster);
         }
 
@@ -45,11 +45,11 @@ public final class ControllerState {
         }
 
         static Entry read(DataInputStream in) throws IOException {
-            return new Entry(GroupState.readWithLevels(in), Roster.read(in));
+            return new Entry(BrokerGroupState.readWithLevels(in), ControllerList.read(in));
         }
     }
 
-    Roster roster() {
+    ControllerList roster() {
         return roster;
     }
 
@@ -61,16 +61,16 @@ public final class ControllerState {
         }
     }
 
-    public @Nullable GroupState find(String name) {
+    public @Nullable BrokerGroupState find(String name) {
         return groups.get(name);
     }
 
-    public Collection<GroupState> all() {
+    public Collection<BrokerGroupState> all() {
         return groups.values();
     }
 
-    public void apply(GroupState next) {
-        GroupState current = groups.get(next.name());
+    public void apply(BrokerGroupState next) {
+        BrokerGroupState current = groups.get(next.name());
         boolean follows = current == null
                 ? next.version() == 1
                 : next.version() == current.version() + 1 && next.created() == current.created();
@@ -84,8 +84,8 @@ public final class ControllerState {
     /** The feature levels and the roster follow the list of groups, where a build without them ignores them. */
     byte[] encode() {
         return Wire.encode(List.copyOf(all()), (all, out) -> {
-            Wire.writeList(all, out, GroupState::write);
-            for (GroupState group : all) {
+            Wire.writeList(all, out, BrokerGroupState::write);
+            for (BrokerGroupState group : all) {
                 group.writeLevels(out);
             }
             if (roster.version() > 0) {
@@ -96,16 +96,16 @@ public final class ControllerState {
 
     void clear() {
         groups.clear();
-        roster = Roster.NONE;
+        roster = ControllerList.NONE;
     }
 
     void restore(ByteBuffer snapshot) {
-        List<GroupState> all = Wire.decode("controller snapshot", snapshot, in -> {
-            List<GroupState> read = new ArrayList<>();
-            for (GroupState group : Wire.readList(in, GroupState::read)) {
+        List<BrokerGroupState> all = Wire.decode("controller snapshot", snapshot, in -> {
+            List<BrokerGroupState> read = new ArrayList<>();
+            for (BrokerGroupState group : Wire.readList(in, BrokerGroupState::read)) {
                 read.add(group.readLevels(in));
             }
-            roster = Roster.read(in);
+            roster = ControllerList.read(in);
             return read;
         });
         groups.clear();

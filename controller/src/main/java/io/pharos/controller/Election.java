@@ -1,8 +1,8 @@
 package io.pharos.controller;
 
 import io.pharos.controller.Contacts.Contact;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a group needs a new master at a given time, and which member that is. */
-record Election(GroupState group, Contacts contacts, long nowNanos) {
+record Election(BrokerGroupState group, Contacts contacts, long nowNanos) {
 
     /**
      * Replicas whose disks fill evenly delete a segment at about the same time, which is no reason to move the master.
@@ -22,12 +22,12 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
 
     /** The next state; null to leave the group as it is. */
     @Nullable
-    GroupState decide() {
-        Member master = group.master();
+    BrokerGroupState decide() {
+        GroupReplica master = group.master();
         if (group.syncStateSet().isEmpty()) {
             return group.masterEpoch() == 0 ? first() : null;
         }
-        Member founder = master == null ? null : earlierFounder(master);
+        GroupReplica founder = master == null ? null : earlierFounder(master);
         if (founder != null) {
             return contactOf(founder).position().lastEpoch() == 0 ? found(founder) : Transitions.awaitOperator(group);
         }
@@ -35,7 +35,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
         if (!lost && !wantsSuccessor(Objects.requireNonNull(master))) {
             return null;
         }
-        Member successor = successor();
+        GroupReplica successor = successor();
         if (successor != null && (lost || !awaitsBetterThan(successor))) {
             return elect(successor);
         }
@@ -45,7 +45,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     /**
      * A log with epochs belongs to a group that the controller has lost. Only an operator knows whether it is complete.
      */
-    private @Nullable GroupState first() {
+    private @Nullable BrokerGroupState first() {
         if (contacts.all().stream().anyMatch(contact -> contact.position().lastEpoch() > 0)) {
             return Transitions.awaitOperator(group);
         }
@@ -53,7 +53,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
                 .anyMatch(contact -> contact.heartbeat.mirror().standby())) {
             return null;
         }
-        Member best = longest(group.members().stream().filter(this::isFit).toList());
+        GroupReplica best = longest(group.members().stream().filter(this::isFit).toList());
         return best == null ? null : found(best);
     }
 
@@ -61,12 +61,12 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
      * A single broker that becomes a group had one copy before, and continues with that minimum until the others have
      * caught up.
      */
-    private GroupState found(Member member) {
+    private BrokerGroupState found(GroupReplica member) {
         return appoint(member, contactOf(member).position().end() > 0 ? 1 : minimumOf(member));
     }
 
     /** A replica that brings records of its own to a first master that has confirmed nothing yet; otherwise null. */
-    private @Nullable Member earlierFounder(Member master) {
+    private @Nullable GroupReplica earlierFounder(GroupReplica master) {
         Contact current = contacts.alive(master, nowNanos);
         if (current == null || group.masterEpoch() != 1 || group.syncStateSet().size() >= group.minInSync()) {
             return null;
@@ -82,7 +82,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
 
     /** Whether the master lacks data that another member of the set has. */
     boolean masterShouldResign() {
-        Member master = group.master();
+        GroupReplica master = group.master();
         Contact current = master == null ? null : contacts.alive(master, nowNanos);
         if (current == null
                 || (current.startMovedNanos != null
@@ -90,7 +90,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
                         && nowNanos - current.startMovedNanos < DELETION_GRACE_NANOS)) {
             return false;
         }
-        List<Member> candidates = group.syncStateSet().stream()
+        List<GroupReplica> candidates = group.syncStateSet().stream()
                 .filter(member -> member.id() != group.masterId() && isFit(member))
                 .toList();
         return candidates.stream()
@@ -98,14 +98,14 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     }
 
     /** Whether a running replica lacks data that the running master has. */
-    boolean isWorseThanMaster(Member member) {
-        Member master = group.master();
+    boolean isWorseThanMaster(GroupReplica member) {
+        GroupReplica master = group.master();
         return master != null
                 && isFit(master)
                 && contactOf(member).log().isWorseThan(contactOf(master).log());
     }
 
-    private boolean wantsSuccessor(Member master) {
+    private boolean wantsSuccessor(GroupReplica master) {
         Contact contact = contacts.alive(master, nowNanos);
         if (contact == null || contact.position().knownEpoch() != group.masterEpoch()) {
             return false;
@@ -120,7 +120,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     }
 
     /** A master that has resigned for a member with more data waits for that one, which may still be unsure. */
-    private boolean awaitsBetterThan(Member successor) {
+    private boolean awaitsBetterThan(GroupReplica successor) {
         Contact master = contactOf(Objects.requireNonNull(group.master()));
         return master.health() == Health.RESIGNING
                 && masterShouldResign()
@@ -129,16 +129,16 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
 
     /** The best member that is sure to have every confirmed record; null if there is none. */
     @Nullable
-    Member successor() {
+    GroupReplica successor() {
         return longest(
                 mostComplete(group.members().stream().filter(this::isElectable).toList()));
     }
 
-    boolean isElectable(Member member) {
+    boolean isElectable(GroupReplica member) {
         return member.inSync() && !member.unsure() && member.id() != group.masterId() && isFit(member);
     }
 
-    boolean isFit(Member member) {
+    boolean isFit(GroupReplica member) {
         Contact contact = contacts.alive(member, nowNanos);
         return contact != null && contact.health() == Health.OK && !group.isTooOld(member);
     }
@@ -147,21 +147,21 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
      * Fewer than the minimum may have lost data, so the longest log among that many members has everything. Their
      * positions count only once they know that the old master is deposed.
      */
-    private @Nullable GroupState amongUnsure() {
-        List<Member> reporting = group.syncStateSet().stream()
+    private @Nullable BrokerGroupState amongUnsure() {
+        List<GroupReplica> reporting = group.syncStateSet().stream()
                 .filter(member -> contacts.alive(member, nowNanos) != null)
                 .toList();
         int needed = Math.min(group.minInSync(), group.syncStateSet().size());
         if (reporting.size() < needed) {
             return null;
         }
-        if (group.masterId() != GroupState.NO_MASTER) {
-            return group.withMaster(GroupState.NO_MASTER, group.members());
+        if (group.masterId() != BrokerGroupState.NO_MASTER) {
+            return group.withMaster(BrokerGroupState.NO_MASTER, group.members());
         }
-        List<Member> fenced = reporting.stream()
+        List<GroupReplica> fenced = reporting.stream()
                 .filter(member -> contactOf(member).position().knownEpoch() == group.masterEpoch())
                 .toList();
-        Member best = longest(fenced);
+        GroupReplica best = longest(fenced);
         if (fenced.size() < needed || best == null) {
             return null;
         }
@@ -173,7 +173,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
                         && fenced.size() < group.syncStateSet().size())) {
             return null;
         }
-        Member chosen = longerOutsideTheSet(contact);
+        GroupReplica chosen = longerOutsideTheSet(contact);
         if (chosen == null) {
             // A member that is too old proves how long the log must be, but cannot be the master.
             chosen = longest(fenced.stream()
@@ -195,7 +195,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     }
 
     /** Such a log includes the member's. It exists if the whole set has lost the end of its log. */
-    private @Nullable Member longerOutsideTheSet(Contact member) {
+    private @Nullable GroupReplica longerOutsideTheSet(Contact member) {
         return longest(group.members().stream()
                 .filter(other -> !other.inSync() && isFit(other))
                 .filter(other -> {
@@ -210,8 +210,8 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     }
 
     /** The candidates that lack nothing before their ends that another candidate has. */
-    private List<Member> mostComplete(List<Member> candidates) {
-        List<Member> complete = candidates.stream()
+    private List<GroupReplica> mostComplete(List<GroupReplica> candidates) {
+        List<GroupReplica> complete = candidates.stream()
                 .filter(member -> candidates.stream()
                         .noneMatch(other -> contactOf(member)
                                 .log()
@@ -222,8 +222,8 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
 
     /** The candidate with the latest epoch and the longest log; of several, the most complete one. */
     @Nullable
-    Member longest(List<Member> candidates) {
-        Comparator<Member> byLog =
+    GroupReplica longest(List<GroupReplica> candidates) {
+        Comparator<GroupReplica> byLog =
                 Comparator.comparing(member -> contactOf(member).position(), ReplicaHeartbeat.Position.BY_LOG);
         return candidates.stream()
                 .max(byLog)
@@ -234,13 +234,13 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
                 .orElse(null);
     }
 
-    Contact contactOf(Member member) {
+    Contact contactOf(GroupReplica member) {
         return Objects.requireNonNull(contacts.alive(member, nowNanos), "contact");
     }
 
-    GroupState elect(Member member) {
+    BrokerGroupState elect(GroupReplica member) {
         // The member with the oldest heartbeat is the least likely to come back.
-        List<Member> gone = group.syncStateSet().stream()
+        List<GroupReplica> gone = group.syncStateSet().stream()
                 .filter(other -> other.id() != member.id() && isGone(other))
                 .sorted(Comparator.comparingLong(other -> -contacts.nanosSinceHeartbeat(other, nowNanos)))
                 .toList();
@@ -251,21 +251,21 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
                 gone);
     }
 
-    private boolean isGone(Member member) {
+    private boolean isGone(GroupReplica member) {
         Contact contact = contacts.alive(member, nowNanos);
         return contact == null ? contacts.isDead(member, nowNanos) : contact.health() == Health.LEAVING;
     }
 
-    GroupState appoint(Member member) {
+    BrokerGroupState appoint(GroupReplica member) {
         return appoint(member, minimumOf(member));
     }
 
     /** Makes a standby the first master of a term. */
-    GroupState appointInTerm(Member member, long term) {
+    BrokerGroupState appointInTerm(GroupReplica member, long term) {
         return Transitions.appoint(group, member.id(), minimumOf(member), ActiveRegion.firstEpochOf(term) - 1);
     }
 
-    private GroupState appoint(Member member, int minInSync) {
+    private BrokerGroupState appoint(GroupReplica member, int minInSync) {
         long highest = contacts.all().stream()
                 .mapToLong(contact -> Math.max(
                         contact.position().lastEpoch(), contact.position().knownEpoch()))
@@ -275,7 +275,7 @@ record Election(GroupState group, Contacts contacts, long nowNanos) {
     }
 
     /** The master's configuration decides. */
-    private int minimumOf(Member member) {
+    private int minimumOf(GroupReplica member) {
         return contactOf(member).heartbeat.identity().minInSync();
     }
 }

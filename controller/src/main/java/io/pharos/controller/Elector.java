@@ -5,10 +5,10 @@ import io.pharos.controller.Contacts.Contact;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.mirror.PromoteRegion;
@@ -131,7 +131,7 @@ public final class Elector {
     public void connectionClosed(long connectionId) {
         groups.forEach((name, group) -> {
             for (Contact contact : group.contacts.all()) {
-                Member member = Transitions.memberOf(store.find(name), contact.heartbeat.identity());
+                GroupReplica member = Transitions.memberOf(store.find(name), contact.heartbeat.identity());
                 if (member != null && contact.connectionId == connectionId) {
                     probe(name, member);
                 }
@@ -139,7 +139,7 @@ public final class Elector {
         });
     }
 
-    private void probe(String name, Member member) {
+    private void probe(String name, GroupReplica member) {
         GroupLeader group = groupOf(name);
         Contact before = group.contacts.byToken(member.token());
         var unused = refusesConnections
@@ -166,9 +166,9 @@ public final class Elector {
         }
     }
 
-    private GroupState require(String name) {
+    private BrokerGroupState require(String name) {
         requireLeader();
-        GroupState group = store.find(name);
+        BrokerGroupState group = store.find(name);
         if (group == null) {
             throw new RequestFailed(
                     ElectMaster.UNKNOWN_GROUP, "the controller knows no broker group " + Quoted.bounded(name));
@@ -176,18 +176,18 @@ public final class Elector {
         return group;
     }
 
-    public CompletableFuture<GroupState> elect(ElectMaster request) {
-        GroupState group = require(request.brokerName());
+    public CompletableFuture<BrokerGroupState> elect(ElectMaster request) {
+        BrokerGroupState group = require(request.brokerName());
         return groupOf(group.name()).elect(group, request);
     }
 
-    public CompletableFuture<GroupState> promote(PromoteRegion request) {
-        GroupState group = require(request.brokerName());
+    public CompletableFuture<BrokerGroupState> promote(PromoteRegion request) {
+        BrokerGroupState group = require(request.brokerName());
         return groupOf(group.name()).promote(group, request);
     }
 
     public CompletableFuture<Void> remove(RemoveReplicas request) {
-        GroupState group = require(request.brokerName());
+        BrokerGroupState group = require(request.brokerName());
         GroupLeader leading = groupOf(group.name());
         for (long id : request.ids()) {
             if (group.member(id) == null) {
@@ -196,8 +196,8 @@ public final class Elector {
             }
         }
         boolean whole = request.ids().isEmpty();
-        List<Member> remaining = new ArrayList<>();
-        for (Member member : group.members()) {
+        List<GroupReplica> remaining = new ArrayList<>();
+        for (GroupReplica member : group.members()) {
             if (!whole && !request.ids().contains(member.id())) {
                 remaining.add(member);
             } else if (!leading.contacts.isDead(member, clock.monotonicNanos()) || (!whole && member.inSync())) {
@@ -208,14 +208,14 @@ public final class Elector {
             }
         }
         group.members().stream().filter(member -> !remaining.contains(member)).forEach(leading.contacts::forget);
-        GroupState next = group.withMembers(remaining, group.minInSync());
+        BrokerGroupState next = group.withMembers(remaining, group.minInSync());
         return leading.propose(group, next).thenRun(() -> {
-            GroupState now = store.find(group.name());
+            BrokerGroupState now = store.find(group.name());
             if (now != null
                     && !remaining.stream()
-                            .map(Member::id)
+                            .map(GroupReplica::id)
                             .toList()
-                            .equals(now.members().stream().map(Member::id).toList())) {
+                            .equals(now.members().stream().map(GroupReplica::id).toList())) {
                 throw new RequestFailed(RemoveReplicas.REFUSED, "the group changed meanwhile; try again");
             }
         });
@@ -224,11 +224,11 @@ public final class Elector {
     public List<GetSyncStateData.Group> describe(GetSyncStateData request) {
         requireLeader();
         List<String> names =
-                request.allGroups() ? store.all().stream().map(GroupState::name).toList() : request.brokerNames();
+                request.allGroups() ? store.all().stream().map(BrokerGroupState::name).toList() : request.brokerNames();
         long now = clock.monotonicNanos();
         List<GetSyncStateData.Group> described = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {
-            GroupState group = store.find(name);
+            BrokerGroupState group = store.find(name);
             if (group != null) {
                 Contacts contacts = groupOf(name).contacts;
                 List<GetSyncStateData.Replica> replicas = group.members().stream()

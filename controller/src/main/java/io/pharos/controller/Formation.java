@@ -5,8 +5,8 @@ import io.pharos.base.FileOps;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.controller.ResetController.LogState;
-import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.internal.controller.VoterRequest;
 import io.pharos.protocol.internal.controller.VoterRequest.Operation;
 import io.pharos.server.peer.Peers;
@@ -38,7 +38,7 @@ final class Formation {
     private static final int PROBE_BYTES = 1 << 20;
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Membership membership;
+    private final CurrentControllers membership;
     private final Path directory;
     private final Path joining;
     private final Peers peers;
@@ -61,7 +61,7 @@ final class Formation {
         RaftNode start(RaftNode.Start how) throws IOException;
     }
 
-    Formation(Membership membership, Path directory, Peers peers, Launcher launcher, Clock clock) {
+    Formation(CurrentControllers membership, Path directory, Peers peers, Launcher launcher, Clock clock) {
         this.clock = clock;
         nextStepNanos = clock.monotonicNanos();
         this.membership = membership;
@@ -92,7 +92,7 @@ final class Formation {
         if (running == null && recovering) {
             throw new RequestFailed(ResponseCode.SYSTEM_BUSY, "the controller has not loaded its log yet");
         }
-        Roster roster = membership.roster();
+        ControllerList roster = membership.roster();
         // A roster comes from a formed group, even if this controller has not joined that yet.
         boolean formed = roster.version() > 0 || (running != null && running.hasEntries());
         return new VoterRequest.Status(membership.votersOf(roster).configuration(), run, formed, founders, roster);

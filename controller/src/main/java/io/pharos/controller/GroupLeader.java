@@ -4,9 +4,9 @@ import io.pharos.base.Clock;
 import io.pharos.controller.Contacts.Contact;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.ElectMaster;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
@@ -50,7 +50,7 @@ final class GroupLeader {
         final boolean force;
         final long fromEpoch;
         final long sinceNanos;
-        final CompletableFuture<GroupState> result = new CompletableFuture<>();
+        final CompletableFuture<BrokerGroupState> result = new CompletableFuture<>();
         boolean masterNotified;
 
         Handover(long target, boolean force, long fromEpoch, long sinceNanos) {
@@ -91,8 +91,8 @@ final class GroupLeader {
     }
 
     private void check(Identity identity, @Nullable Contact previous, long now) {
-        GroupState group = store.find(name);
-        Member known = Transitions.memberOf(group, identity);
+        BrokerGroupState group = store.find(name);
+        GroupReplica known = Transitions.memberOf(group, identity);
         if (group != null && !group.cluster().equals(identity.cluster())) {
             throw refusal("group " + name + " belongs to cluster " + group.cluster() + "; choose another brokerName");
         }
@@ -124,9 +124,9 @@ final class GroupLeader {
             return;
         }
         long now = clock.monotonicNanos();
-        GroupState group = store.find(name);
+        BrokerGroupState group = store.find(name);
         finishHandover(group, now);
-        GroupState next = proposing ? null : next(group, now);
+        BrokerGroupState next = proposing ? null : next(group, now);
         if (next != null) {
             var unused = propose(group, next);
         }
@@ -141,7 +141,7 @@ final class GroupLeader {
         }
     }
 
-    CompletableFuture<Void> propose(@Nullable GroupState group, GroupState next) {
+    CompletableFuture<Void> propose(@Nullable BrokerGroupState group, BrokerGroupState next) {
         proposing = true;
         if (group != null && next.masterEpoch() != group.masterEpoch()) {
             LOG.info(
@@ -160,7 +160,7 @@ final class GroupLeader {
                 }));
     }
 
-    private @Nullable GroupState next(@Nullable GroupState group, long now) {
+    private @Nullable BrokerGroupState next(@Nullable BrokerGroupState group, long now) {
         if (group != null && StateRecovery.isOutdated(group, contacts)) {
             LOG.warn(
                     "group state dropped, its replicas know a later one group=[{}] version=[{}]",
@@ -170,12 +170,12 @@ final class GroupLeader {
         }
         for (Contact contact : contacts.all()) {
             Identity identity = contact.heartbeat.identity();
-            Member member = Transitions.memberOf(group, identity);
+            GroupReplica member = Transitions.memberOf(group, identity);
             if (!contact.response.isDone() && (member == null || member.incarnation() < identity.incarnation())) {
                 return group == null ? create(contact) : Transitions.register(group, identity, contact.featureLevel());
             }
             // Before any election, so that it knows which members are too old.
-            GroupState leveled = group == null || member == null || member.incarnation() != identity.incarnation()
+            BrokerGroupState leveled = group == null || member == null || member.incarnation() != identity.incarnation()
                     ? null
                     : Transitions.reportLevels(group, member, contact.featureLevel(), contact.usedLevel());
             if (leveled != null) {
@@ -187,17 +187,17 @@ final class GroupLeader {
         }
         existed = null;
         Election election = new Election(group, contacts, now);
-        GroupState moved = new RegionChange(election).decide();
+        BrokerGroupState moved = new RegionChange(election).decide();
         if (moved != null) {
             return moved;
         }
-        GroupState recovered = handover == null ? new StateRecovery(election).decide() : null;
+        BrokerGroupState recovered = handover == null ? new StateRecovery(election).decide() : null;
         if (recovered != null) {
             return recovered;
         }
-        Member master = group.master();
+        GroupReplica master = group.master();
         Contact current = master == null ? null : contacts.alive(master, now);
-        GroupState elected = handover == null ? election.decide() : handOver(handover, election, current);
+        BrokerGroupState elected = handover == null ? election.decide() : handOver(handover, election, current);
         ReplicaHeartbeat.Proposal proposal = current == null ? null : current.heartbeat.proposal();
         if (elected == null
                 && proposal != null
@@ -214,7 +214,7 @@ final class GroupLeader {
     /**
      * An empty replica starts no new group under a name that is remembered: a survivor of the old one may still come.
      */
-    private @Nullable GroupState create(Contact contact) {
+    private @Nullable BrokerGroupState create(Contact contact) {
         Identity identity = contact.heartbeat.identity();
         if (contact.position().lastEpoch() > 0) {
             return Transitions.create(
@@ -228,8 +228,8 @@ final class GroupLeader {
                 : null;
     }
 
-    private static @Nullable GroupState handOver(Handover wanted, Election election, @Nullable Contact master) {
-        Member target = election.group().member(wanted.target);
+    private static @Nullable BrokerGroupState handOver(Handover wanted, Election election, @Nullable Contact master) {
+        GroupReplica target = election.group().member(wanted.target);
         boolean resigned = master == null
                 || master.health() != Health.OK
                 || election.nowNanos() - wanted.sinceNanos > RESIGN_NANOS;
@@ -245,7 +245,7 @@ final class GroupLeader {
         return wanted.force ? election.appoint(target) : null;
     }
 
-    private void finishHandover(@Nullable GroupState group, long now) {
+    private void finishHandover(@Nullable BrokerGroupState group, long now) {
         Handover wanted = handover;
         if (wanted == null) {
             return;
@@ -262,14 +262,14 @@ final class GroupLeader {
         }
     }
 
-    private static boolean isMaster(Contact contact, GroupState group) {
-        Member member = Transitions.memberOf(group, contact.heartbeat.identity());
+    private static boolean isMaster(Contact contact, BrokerGroupState group) {
+        GroupReplica member = Transitions.memberOf(group, contact.heartbeat.identity());
         return member != null && member.id() == group.masterId();
     }
 
-    private void respond(Contact contact, @Nullable GroupState group) {
+    private void respond(Contact contact, @Nullable BrokerGroupState group) {
         Identity identity = contact.heartbeat.identity();
-        Member member = Transitions.memberOf(group, identity);
+        GroupReplica member = Transitions.memberOf(group, identity);
         if (group == null
                 || member == null
                 || member.incarnation() != identity.incarnation()
@@ -287,10 +287,10 @@ final class GroupLeader {
     }
 
     /** An operator's election. Completes once the replica is the master. */
-    CompletableFuture<GroupState> elect(GroupState group, ElectMaster request) {
+    CompletableFuture<BrokerGroupState> elect(BrokerGroupState group, ElectMaster request) {
         long now = clock.monotonicNanos();
         Election election = new Election(group, contacts, now);
-        Member target = request.brokerId() < 0 ? election.successor() : group.member(request.brokerId());
+        GroupReplica target = request.brokerId() < 0 ? election.successor() : group.member(request.brokerId());
         String problem = null;
         if (target != null && target.id() == group.masterId()) {
             return CompletableFuture.completedFuture(group);
@@ -326,14 +326,14 @@ final class GroupLeader {
     }
 
     /** An operator's promotion of this region. Completes once the group has a master in the next term. */
-    CompletableFuture<GroupState> promote(GroupState group, PromoteRegion request) {
-        GroupState next = new RegionChange(new Election(group, contacts, clock.monotonicNanos()))
+    CompletableFuture<BrokerGroupState> promote(BrokerGroupState group, PromoteRegion request) {
+        BrokerGroupState next = new RegionChange(new Election(group, contacts, clock.monotonicNanos()))
                 .promote(request.brokerId(), request.afterTerm());
         if (next == null) {
             return CompletableFuture.completedFuture(group);
         }
         return propose(group, next).thenApply(done -> {
-            GroupState now = store.find(name);
+            BrokerGroupState now = store.find(name);
             if (now == null || now.masterEpoch() < next.masterEpoch()) {
                 throw new RequestFailed(ElectMaster.FAILED, "the group changed meanwhile; try again");
             }

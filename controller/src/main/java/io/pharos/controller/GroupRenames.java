@@ -3,8 +3,8 @@ package io.pharos.controller;
 import io.pharos.base.Clock;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import java.util.HashMap;
@@ -49,8 +49,8 @@ final class GroupRenames {
     /** Throws for a clone, and while the replica's group is being renamed. */
     void check(Identity identity) {
         if (store.find(identity.group()) == null && !moving.contains(identity.group())) {
-            for (GroupState group : List.copyOf(store.all())) {
-                Member member = Transitions.memberOf(group, identity);
+            for (BrokerGroupState group : List.copyOf(store.all())) {
+                GroupReplica member = Transitions.memberOf(group, identity);
                 if (member != null) {
                     refuseIfClone(group, member, identity);
                     rename(group, identity);
@@ -67,7 +67,7 @@ final class GroupRenames {
         return new RequestFailed(ResponseCode.SYSTEM_BUSY, "the group is being renamed");
     }
 
-    private void refuseIfClone(GroupState group, Member original, Identity identity) {
+    private void refuseIfClone(BrokerGroupState group, GroupReplica original, Identity identity) {
         long now = clock.monotonicNanos();
         Contacts contacts = leaders.apply(group.name()).contacts;
         Refusal earlier = refusals.remove(identity.token());
@@ -89,7 +89,7 @@ final class GroupRenames {
     }
 
     /** The old group goes first. If the leader fails in between, the replicas wait for a forced election, and never form two groups. */
-    private void rename(GroupState group, Identity identity) {
+    private void rename(BrokerGroupState group, Identity identity) {
         if (!moving.add(group.name())) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.pharos.controller;
 
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Roster;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ final class RaftNode implements AutoCloseable {
     private static final int SNAPSHOT_ENTRIES = 1_000;
     private static final int PROPOSAL_SECONDS = 5;
 
-    private final Membership membership;
+    private final CurrentControllers membership;
     private final RaftGroupId groupId;
     private final RatisStateMachine machine;
 
@@ -72,7 +72,7 @@ final class RaftNode implements AutoCloseable {
     }
 
     RaftNode(
-            Membership membership,
+            CurrentControllers membership,
             Start how,
             Path directory,
             String bindAddress,
@@ -192,11 +192,11 @@ final class RaftNode implements AutoCloseable {
         return division.getRaftLog().getNextIndex() > 0;
     }
 
-    CompletableFuture<Void> propose(GroupState next) {
+    CompletableFuture<Void> propose(BrokerGroupState next) {
         return propose(new ControllerState.Entry(next));
     }
 
-    CompletableFuture<Void> propose(Roster next) {
+    CompletableFuture<Void> propose(ControllerList next) {
         return propose(new ControllerState.Entry(next));
     }
 

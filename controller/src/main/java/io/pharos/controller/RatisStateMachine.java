@@ -1,7 +1,7 @@
 package io.pharos.controller;
 
 import io.pharos.base.FileOps;
-import io.pharos.protocol.internal.controller.Roster;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 /** Connects {@link ControllerState} to Ratis. A log entry is one encoded {@link ControllerState.Entry}. */
 final class RatisStateMachine extends BaseStateMachine {
     private final ControllerState state;
-    private final Consumer<Roster> rosters;
+    private final Consumer<ControllerList> rosters;
     private final Runnable leaderReady;
     private final AtomicReference<@Nullable Throwable> logFailure = new AtomicReference<>();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
-    RatisStateMachine(ControllerState state, Consumer<Roster> rosters, Runnable leaderReady) {
+    RatisStateMachine(ControllerState state, Consumer<ControllerList> rosters, Runnable leaderReady) {
         this.rosters = rosters;
         this.state = state;
         this.leaderReady = leaderReady;

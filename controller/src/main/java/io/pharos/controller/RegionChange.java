@@ -1,9 +1,9 @@
 package io.pharos.controller;
 
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.ElectMaster;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Mirror;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
 import java.util.stream.Stream;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 record RegionChange(Election election) {
     /** Follows what the replicas have learned from the other region; null to leave the group as it is. */
     @Nullable
-    GroupState decide() {
-        GroupState group = election.group();
+    BrokerGroupState decide() {
+        BrokerGroupState group = election.group();
         if (!group.syncStateSet().isEmpty()) {
             boolean superseded = reports().anyMatch(mirror -> mirror.standby() && mirror.foreignTerm() > term());
             return superseded ? Transitions.awaitOperator(group) : null;
@@ -26,7 +26,7 @@ record RegionChange(Election election) {
         if (granted <= Math.max(term(), foreignTerm())) {
             return null;
         }
-        Member successor = election.longest(group.members().stream()
+        GroupReplica successor = election.longest(group.members().stream()
                 .filter(member -> election.isFit(member) && mirrorOf(member).grantedTerm() == granted)
                 .toList());
         return successor == null ? null : election.appointInTerm(successor, granted);
@@ -39,15 +39,15 @@ record RegionChange(Election election) {
      * @throws RequestFailed if the replica cannot be elected
      */
     @Nullable
-    GroupState promote(long id, long afterTerm) {
-        GroupState group = election.group();
+    BrokerGroupState promote(long id, long afterTerm) {
+        BrokerGroupState group = election.group();
         boolean sealed = !group.syncStateSet().isEmpty();
         long foreign = Math.max(foreignTerm(), afterTerm);
         if (sealed && foreign <= term()) {
             return null;
         }
         long next = Math.max(term(), foreign) + 1;
-        Member member = sealed ? group.master() : group.member(id);
+        GroupReplica member = sealed ? group.master() : group.member(id);
         String problem;
         if (member == null) {
             problem = sealed ? "it has no master here; start its replicas" : "there is no replica " + id;
@@ -77,7 +77,7 @@ record RegionChange(Election election) {
         return election.contacts().all().stream().map(contact -> contact.heartbeat.mirror());
     }
 
-    private Mirror mirrorOf(Member member) {
+    private Mirror mirrorOf(GroupReplica member) {
         return election.contactOf(member).heartbeat.mirror();
     }
 }

@@ -3,8 +3,8 @@ package io.pharos.controller;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ChangeController;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
-import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.route.Names;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,13 +15,13 @@ import java.util.concurrent.CompletionException;
  * The leader's changes of the roster, one at a time. An added controller is only listed: it asks for its vote itself
  * once it runs ({@link Formation}), so adding one that never starts costs no quorum.
  */
-record RosterChanges(Membership membership, RaftNode node) {
+record RosterChanges(CurrentControllers membership, RaftNode node) {
     private static final int MAX_CONTROLLERS = 9;
     private static final int MAX_ID = 64;
 
     /** Blocks. The caller runs one change at a time. */
     void apply(ChangeController request) {
-        Roster current = membership.roster();
+        ControllerList current = membership.roster();
         Voters voters = membership.votersOf(current);
         SortedMap<String, String> next = new TreeMap<>(voters.addresses());
         String address = request.address();
@@ -39,7 +39,7 @@ record RosterChanges(Membership membership, RaftNode node) {
             await(node.changeVoter(request.id(), false));
         }
         if (!next.equals(voters.addresses())) {
-            await(node.propose(new Roster(current.version() + 1, next)));
+            await(node.propose(new ControllerList(current.version() + 1, next)));
             if (!membership.voters().addresses().equals(next)) {
                 throw new RequestFailed(ResponseCode.SYSTEM_BUSY, "the controllers changed meanwhile; try again");
             }

@@ -1,8 +1,8 @@
 package io.pharos.controller;
 
 import io.pharos.controller.Contacts.Contact;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Answer;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record StateRecovery(Election election) {
     /** Whether a replica has accepted a later version of this group. */
-    static boolean isOutdated(GroupState group, Contacts contacts) {
+    static boolean isOutdated(BrokerGroupState group, Contacts contacts) {
         return contacts.all().stream()
                 .map(contact -> contact.heartbeat.known())
                 .anyMatch(known -> known != null
@@ -26,8 +26,8 @@ record StateRecovery(Election election) {
 
     /** The next state; null unless the group's state was lost, and its master is certain. */
     @Nullable
-    GroupState decide() {
-        GroupState group = election.group();
+    BrokerGroupState decide() {
+        BrokerGroupState group = election.group();
         if (!group.syncStateSet().isEmpty()) {
             return null;
         }
@@ -38,7 +38,7 @@ record StateRecovery(Election election) {
                 .orElse(null);
     }
 
-    private boolean isUndisputedMaster(Member member) {
+    private boolean isUndisputedMaster(GroupReplica member) {
         if (!election.isFit(member)) {
             return false;
         }
@@ -50,18 +50,18 @@ record StateRecovery(Election election) {
                 || known.id() != known.group().masterId()) {
             return false;
         }
-        GroupState former = known.group();
+        BrokerGroupState former = known.group();
         return former.created() != election.group().created()
                 && election.contacts().all().stream().noneMatch(other -> knowsSuccessor(other, former))
                 && former.syncStateSet().stream().allMatch(follower -> stillFollows(follower, former));
     }
 
-    private static boolean knowsSuccessor(Contact contact, GroupState former) {
+    private static boolean knowsSuccessor(Contact contact, BrokerGroupState former) {
         return contact.heartbeat.mirror().standby()
                 || Math.max(contact.position().knownEpoch(), contact.position().lastEpoch()) > former.masterEpoch();
     }
 
-    private boolean stillFollows(Member follower, GroupState former) {
+    private boolean stillFollows(GroupReplica follower, BrokerGroupState former) {
         return election.group().members().stream()
                 .filter(member ->
                         member.address().equals(follower.address()) && member.incarnation() == follower.incarnation())

@@ -1,7 +1,7 @@
 package io.pharos.controller;
 
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Transitions {
     private Transitions() {}
 
-    static @Nullable Member memberOf(@Nullable GroupState group, Identity identity) {
+    static @Nullable GroupReplica memberOf(@Nullable BrokerGroupState group, Identity identity) {
         return group == null
                 ? null
                 : group.members().stream()
@@ -26,13 +26,13 @@ final class Transitions {
      * A new group. If the replica's log has epochs, the controller has lost this group and cannot know who has all
      * messages: the master epoch then starts above 0, and only an operator can elect.
      */
-    static GroupState create(Identity identity, int featureLevel, long lastEpoch, long nowMillis) {
-        return new GroupState(
+    static BrokerGroupState create(Identity identity, int featureLevel, long lastEpoch, long nowMillis) {
+        return new BrokerGroupState(
                 identity.cluster(),
                 identity.group(),
                 nowMillis,
                 1,
-                GroupState.NO_MASTER,
+                BrokerGroupState.NO_MASTER,
                 lastEpoch,
                 0,
                 identity.minInSync(),
@@ -40,14 +40,14 @@ final class Transitions {
     }
 
     /** A stopped group under the name that one of its replicas has now. */
-    static GroupState rename(GroupState group, Identity identity, long nowMillis) {
-        GroupState deposed = group.withMaster(GroupState.NO_MASTER, group.members());
-        return new GroupState(
+    static BrokerGroupState rename(BrokerGroupState group, Identity identity, long nowMillis) {
+        BrokerGroupState deposed = group.withMaster(BrokerGroupState.NO_MASTER, group.members());
+        return new BrokerGroupState(
                 identity.cluster(),
                 identity.group(),
                 nowMillis,
                 1,
-                GroupState.NO_MASTER,
+                BrokerGroupState.NO_MASTER,
                 deposed.masterEpoch(),
                 deposed.setEpoch(),
                 group.minInSync(),
@@ -55,14 +55,14 @@ final class Transitions {
                 group.featureLevel());
     }
 
-    private static Member newMember(long id, Identity identity, int featureLevel) {
-        return new Member(id, identity.token(), identity.address(), identity.incarnation(), false, false, featureLevel);
+    private static GroupReplica newMember(long id, Identity identity, int featureLevel) {
+        return new GroupReplica(id, identity.token(), identity.address(), identity.incarnation(), false, false, featureLevel);
     }
 
     /** Adds a replica or records its new incarnation. A restart ends a mastership. */
-    static GroupState register(GroupState group, Identity identity, int featureLevel) {
-        List<Member> members = new ArrayList<>(group.members());
-        Member known = memberOf(group, identity);
+    static BrokerGroupState register(BrokerGroupState group, Identity identity, int featureLevel) {
+        List<GroupReplica> members = new ArrayList<>(group.members());
+        GroupReplica known = memberOf(group, identity);
         if (known == null) {
             long id = members.get(members.size() - 1).id() + 1;
             // A replica that was wiped comes back at its address.
@@ -73,7 +73,7 @@ final class Transitions {
         boolean unsure = known.unsure() || identity.intactSince() != known.incarnation();
         members.set(
                 members.indexOf(known),
-                new Member(
+                new GroupReplica(
                         known.id(),
                         known.token(),
                         identity.address(),
@@ -82,7 +82,7 @@ final class Transitions {
                         unsure,
                         featureLevel));
         return known.id() == group.masterId()
-                ? group.withMaster(GroupState.NO_MASTER, members)
+                ? group.withMaster(BrokerGroupState.NO_MASTER, members)
                 : group.withMembers(members, group.minInSync());
     }
 
@@ -90,7 +90,7 @@ final class Transitions {
      * Applies the levels of a member's heartbeat; null if they change nothing. The group's level never falls. A
      * controller without feature levels drops them from each group that it changes, and this restores them.
      */
-    static @Nullable GroupState reportLevels(GroupState group, Member member, int featureLevel, int usedLevel) {
+    static @Nullable BrokerGroupState reportLevels(BrokerGroupState group, GroupReplica member, int featureLevel, int usedLevel) {
         if (member.featureLevel() == featureLevel && usedLevel <= group.featureLevel()) {
             return null;
         }
@@ -105,9 +105,9 @@ final class Transitions {
      * Decides a master's proposal. A refusal also raises the set epoch, so that the master knows that no copy of the
      * proposal can succeed later.
      */
-    static GroupState alter(GroupState group, Map<Long, Long> proposed, int configuredMinimum) {
-        List<Member> next = new ArrayList<>();
-        for (Member member : group.members()) {
+    static BrokerGroupState alter(BrokerGroupState group, Map<Long, Long> proposed, int configuredMinimum) {
+        List<GroupReplica> next = new ArrayList<>();
+        for (GroupReplica member : group.members()) {
             Long incarnation = proposed.get(member.id());
             if (incarnation == null) {
                 next.add(member.with(false, member.unsure()));
@@ -115,7 +115,7 @@ final class Transitions {
                 next.add(incarnation == member.incarnation() ? member.with(true, false) : member);
             }
         }
-        List<Long> set = next.stream().filter(Member::inSync).map(Member::id).toList();
+        List<Long> set = next.stream().filter(GroupReplica::inSync).map(GroupReplica::id).toList();
         boolean valid = set.containsAll(proposed.keySet())
                 && set.contains(group.masterId())
                 && set.size()
@@ -129,20 +129,20 @@ final class Transitions {
      * A group's minimum rises to the configured one only as its set grows, so that sends continue while the set is
      * built.
      */
-    static int minimum(GroupState group, int setSize, int configured) {
+    static int minimum(BrokerGroupState group, int setSize, int configured) {
         return Math.min(configured, Math.max(group.minInSync(), setSize));
     }
 
     /** Leaves a group without a master and a set, so that only a forced election gives it one. */
-    static GroupState awaitOperator(GroupState group) {
+    static BrokerGroupState awaitOperator(BrokerGroupState group) {
         return group.withMaster(
-                GroupState.NO_MASTER,
+                BrokerGroupState.NO_MASTER,
                 group.members().stream()
                         .map(member -> member.with(false, member.unsure()))
                         .toList());
     }
 
-    private static List<Member> withoutReplaced(List<Member> members) {
+    private static List<GroupReplica> withoutReplaced(List<GroupReplica> members) {
         return members.stream()
                 .filter(old -> old.inSync()
                         || members.stream()
@@ -154,11 +154,11 @@ final class Transitions {
      * Elects a member of the set. Members that are gone leave it, in the given order, only while it stays at the
      * minimum.
      */
-    static GroupState elect(GroupState group, long id, int minInSync, List<Member> gone) {
-        List<Member> dropped = gone.stream()
+    static BrokerGroupState elect(BrokerGroupState group, long id, int minInSync, List<GroupReplica> gone) {
+        List<GroupReplica> dropped = gone.stream()
                 .limit(Math.max(0, group.syncStateSet().size() - minInSync))
                 .toList();
-        List<Member> next = group.members().stream()
+        List<GroupReplica> next = group.members().stream()
                 .map(member -> member.id() == id
                         ? member.with(true, false)
                         : member.with(member.inSync() && !dropped.contains(member), member.unsure()))
@@ -167,20 +167,20 @@ final class Transitions {
     }
 
     /** Makes a replica the master and the set's only member: the first election, or an operator's forced one. */
-    static GroupState appoint(GroupState group, long id, int minInSync, long highestEpoch) {
-        List<Member> next = group.members().stream()
+    static BrokerGroupState appoint(BrokerGroupState group, long id, int minInSync, long highestEpoch) {
+        List<GroupReplica> next = group.members().stream()
                 .map(member -> member.with(member.id() == id, member.id() != id && member.unsure()))
                 .toList();
         return withMaster(group, id, Math.max(group.masterEpoch(), highestEpoch) + 1, minInSync, next);
     }
 
     /** Keeps the master and the set, in the first epoch of a later term. */
-    static GroupState inTerm(GroupState group, long term) {
+    static BrokerGroupState inTerm(BrokerGroupState group, long term) {
         return withMaster(group, group.masterId(), ActiveRegion.firstEpochOf(term), group.minInSync(), group.members());
     }
 
-    private static GroupState withMaster(GroupState group, long id, long epoch, int minInSync, List<Member> members) {
-        return new GroupState(
+    private static BrokerGroupState withMaster(BrokerGroupState group, long id, long epoch, int minInSync, List<GroupReplica> members) {
+        return new BrokerGroupState(
                 group.cluster(),
                 group.name(),
                 group.created(),

@@ -9,10 +9,10 @@ import io.pharos.base.EventLoop;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.ElectMaster;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
-import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
@@ -163,7 +163,7 @@ class ControllerTest {
     }
 
     /** Registers the only replica of a group, which becomes its master. */
-    private GroupState register(String group, long incarnation) {
+    private BrokerGroupState register(String group, long incarnation) {
         ReplicaHeartbeat.Identity identity = new ReplicaHeartbeat.Identity(
                 "c", group, "token of " + group, addresses.get(0), incarnation, incarnation - 1, 1, 600_000);
         return await().pollDelay(Duration.ZERO)
@@ -359,7 +359,7 @@ class ControllerTest {
         int absent = (leader() + 1) % 3;
         running.remove(absent).close();
         // Each new group waits a second for the absent voter.
-        List<CompletableFuture<GroupState>> registrations = IntStream.range(0, 40)
+        List<CompletableFuture<BrokerGroupState>> registrations = IntStream.range(0, 40)
                 .mapToObj(group ->
                         CompletableFuture.supplyAsync(() -> register("g" + group, 1), task -> new Thread(task).start()))
                 .toList();
@@ -523,7 +523,7 @@ class ControllerTest {
         assertThatThrownBy(() -> settings(7)).hasMessageContaining("[n0, n1, n2] as controllerDLegerSelfId");
     }
 
-    private Membership membership(Voters voters) throws IOException {
-        return new Membership(voters, folder.resolve("roster"));
+    private CurrentControllers membership(Voters voters) throws IOException {
+        return new CurrentControllers(voters, folder.resolve("roster"));
     }
 }

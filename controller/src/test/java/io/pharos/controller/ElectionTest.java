@@ -9,9 +9,9 @@ import static io.pharos.controller.Groups.sure;
 import static io.pharos.controller.Groups.unsure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.LogState;
-import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Position;
@@ -25,15 +25,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A replica without a heartbeat counts as dead. */
 class ElectionTest {
     private static final long NOW = Duration.ofMinutes(1).toNanos();
-    private static final long NONE = GroupState.NO_MASTER;
+    private static final long NONE = BrokerGroupState.NO_MASTER;
     private static final LogState WHOLE = new LogState(0, 10, false, false, false);
     private static final LogState HEADLESS = new LogState(50, 10, true, false, false);
     private static final LogState CORRUPT = new LogState(0, 10, false, true, false);
     private static final LogState EMPTY = new LogState(0, 0, false, false, false);
-    private static final GroupState THREE = group(1, sure(1), sure(2), sure(3));
-    private static final GroupState CRASHED = group(NONE, unsure(1), unsure(2), unsure(3));
-    private static final GroupState NEW =
-            new GroupState("c", "g", 1, 1, NONE, 0, 0, 2, List.of(outside(1), outside(2)));
+    private static final BrokerGroupState THREE = group(1, sure(1), sure(2), sure(3));
+    private static final BrokerGroupState CRASHED = group(NONE, unsure(1), unsure(2), unsure(3));
+    private static final BrokerGroupState NEW =
+            new BrokerGroupState("c", "g", 1, 1, NONE, 0, 0, 2, List.of(outside(1), outside(2)));
 
     private final Contacts contacts = new Contacts(0);
 
@@ -41,7 +41,7 @@ class ElectionTest {
         hear(id, position, health, log, null);
     }
 
-    private void hear(long id, Position position, Health health, LogState log, GroupState known) {
+    private void hear(long id, Position position, Health health, LogState log, BrokerGroupState known) {
         ReplicaHeartbeat heartbeat = new ReplicaHeartbeat(
                 identity(id, 10 * id, 0),
                 1,
@@ -65,15 +65,15 @@ class ElectionTest {
         hear(id, end, Health.OK, WHOLE);
     }
 
-    private Election election(GroupState group) {
+    private Election election(BrokerGroupState group) {
         return new Election(group, contacts, NOW);
     }
 
-    private GroupState decide(GroupState group) {
+    private BrokerGroupState decide(BrokerGroupState group) {
         return election(group).decide();
     }
 
-    private static Member old(Member member) {
+    private static GroupReplica old(GroupReplica member) {
         return member.withFeatureLevel(1);
     }
 
@@ -82,7 +82,7 @@ class ElectionTest {
         hear(1, new Position(0, 0, 0), Health.OK, EMPTY);
 
         assertThat(decide(NEW))
-                .extracting(GroupState::masterId, GroupState::minInSync)
+                .extracting(BrokerGroupState::masterId, BrokerGroupState::minInSync)
                 .containsExactly(1L, 2);
     }
 
@@ -92,13 +92,13 @@ class ElectionTest {
         hear(2, new Position(0, 0, 100), Health.OK, EMPTY);
 
         assertThat(decide(NEW))
-                .extracting(GroupState::masterId, GroupState::minInSync)
+                .extracting(BrokerGroupState::masterId, BrokerGroupState::minInSync)
                 .containsExactly(2L, 1);
     }
 
     @Test
     void lateSingleBrokerReplacesAFounderThatHasConfirmedNothing() {
-        GroupState founded = Transitions.appoint(NEW, 1, 2, 0);
+        BrokerGroupState founded = Transitions.appoint(NEW, 1, 2, 0);
         hear(1, new Position(1, 1, 10), Health.OK, WHOLE);
         hear(2, new Position(1, 0, 100), Health.OK, EMPTY);
         assertThat(decide(founded).masterId()).isEqualTo(2);
@@ -114,7 +114,7 @@ class ElectionTest {
         hear(1, new Position(0, 0, 0), Health.OK, EMPTY);
         hear(2, 100);
 
-        GroupState next = decide(NEW);
+        BrokerGroupState next = decide(NEW);
         assertThat(next.master()).isNull();
         assertThat(decide(next)).isNull();
     }
@@ -144,7 +144,7 @@ class ElectionTest {
         hear(4, 300);
         hear(5, 400);
 
-        GroupState next = decide(group(1, sure(1), sure(2), sure(3), unsure(4), outside(5)));
+        BrokerGroupState next = decide(group(1, sure(1), sure(2), sure(3), unsure(4), outside(5)));
         assertThat(next.masterId()).isEqualTo(3);
         assertThat(set(next)).containsExactly(2L, 3L, 4L);
     }
@@ -180,7 +180,7 @@ class ElectionTest {
 
     @Test
     void masterThatLacksDataResignsAndWaitsForTheBetterMember() {
-        GroupState group = group(1, sure(1), sure(2), unsure(3));
+        BrokerGroupState group = group(1, sure(1), sure(2), unsure(3));
         hear(1, 100, Health.RESIGNING, HEADLESS);
         hear(2, 100, Health.OK, HEADLESS);
         hear(3, 100);
@@ -201,12 +201,12 @@ class ElectionTest {
 
     @Test
     void unsureMembersFirstDeposeTheMaster() {
-        GroupState group = group(1, sure(1), unsure(2), unsure(3));
+        BrokerGroupState group = group(1, sure(1), unsure(2), unsure(3));
         hear(2, 100);
         assertThat(decide(group)).as("fewer than the minimum were heard").isNull();
 
         hear(3, 200);
-        GroupState deposed = decide(group);
+        BrokerGroupState deposed = decide(group);
         assertThat(deposed.master()).isNull();
         assertThat(decide(deposed)).as("they do not know the new epoch yet").isNull();
     }
@@ -259,7 +259,7 @@ class ElectionTest {
 
     @Test
     void unsureMemberThatIsTooOldGivesWayOnlyToAnEqualLog() {
-        GroupState group = group(NONE, old(unsure(1)), unsure(2), unsure(3));
+        BrokerGroupState group = group(NONE, old(unsure(1)), unsure(2), unsure(3));
         hear(1, 200);
         hear(2, 100);
         assertThat(decide(group)).isNull();
@@ -278,8 +278,8 @@ class ElectionTest {
 
     @Test
     void masterOfALostStateKeepsItsRoleOnlyIfItsWholeSetFollowsIt() {
-        GroupState lost =
-                new GroupState("c", "g", 2, 3, NONE, EPOCH, 2, 2, List.of(outside(1), outside(2), outside(3)));
+        BrokerGroupState lost =
+                new BrokerGroupState("c", "g", 2, 3, NONE, EPOCH, 2, 2, List.of(outside(1), outside(2), outside(3)));
         StateRecovery recovery = new StateRecovery(new Election(lost, contacts, NOW));
         Position following = new Position(EPOCH, EPOCH, 100);
         hear(1, following, Health.OK, WHOLE, THREE);

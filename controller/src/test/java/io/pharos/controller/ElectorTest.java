@@ -6,7 +6,7 @@ import static io.pharos.controller.Groups.sure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.testkit.ManualClock;
@@ -60,24 +60,24 @@ class ElectorTest {
     }
 
     private static final class OneGroup implements GroupStore {
-        GroupState group;
+        BrokerGroupState group;
 
-        OneGroup(GroupState group) {
+        OneGroup(BrokerGroupState group) {
             this.group = group;
         }
 
         @Override
-        public GroupState find(String name) {
+        public BrokerGroupState find(String name) {
             return group;
         }
 
         @Override
-        public Collection<GroupState> all() {
+        public Collection<BrokerGroupState> all() {
             return List.of(group);
         }
 
         @Override
-        public CompletableFuture<Void> propose(GroupState next) {
+        public CompletableFuture<Void> propose(BrokerGroupState next) {
             group = next;
             return CompletableFuture.completedFuture(null);
         }

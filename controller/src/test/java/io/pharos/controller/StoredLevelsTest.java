@@ -2,8 +2,8 @@ package io.pharos.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.replication.Wire;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -17,9 +17,9 @@ class StoredLevelsTest {
             + "0000000000000001" + "000174" + "000168" + "000000000000000a" + "0100";
     private static final String LEVELS = "00000002" + "00000003";
 
-    private static GroupState group(int level, int memberLevel) {
-        return new GroupState(
-                "c", "g", 9, 1, 1, 5, 6, 2, List.of(new Member(1, "t", "h", 10, true, false, memberLevel)), level);
+    private static BrokerGroupState group(int level, int memberLevel) {
+        return new BrokerGroupState(
+                "c", "g", 9, 1, 1, 5, 6, 2, List.of(new GroupReplica(1, "t", "h", 10, true, false, memberLevel)), level);
     }
 
     private static ByteBuffer bytes(String hex) {
@@ -28,11 +28,11 @@ class StoredLevelsTest {
 
     @Test
     void logEntry() {
-        assertThat(Wire.encode(group(2, 3), GroupState::writeWithLevels))
+        assertThat(Wire.encode(group(2, 3), BrokerGroupState::writeWithLevels))
                 .isEqualTo(bytes(GROUP + LEVELS).array());
-        assertThat(Wire.decode("entry", bytes(GROUP + LEVELS), GroupState::readWithLevels))
+        assertThat(Wire.decode("entry", bytes(GROUP + LEVELS), BrokerGroupState::readWithLevels))
                 .isEqualTo(group(2, 3));
-        assertThat(Wire.decode("entry", bytes(GROUP), GroupState::readWithLevels))
+        assertThat(Wire.decode("entry", bytes(GROUP), BrokerGroupState::readWithLevels))
                 .isEqualTo(group(1, 1));
     }
 

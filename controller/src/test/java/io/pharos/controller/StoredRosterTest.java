@@ -2,7 +2,7 @@ package io.pharos.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.internal.controller.Roster;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.replication.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class StoredRosterTest {
     private static final Path STORED = Path.of("src/test/resources/roster");
-    private static final Roster EXPECTED = new Roster(3, new TreeMap<>(Map.of("n1", "host2:9878", "n3", "host4:9878")));
+    private static final ControllerList EXPECTED = new ControllerList(3, new TreeMap<>(Map.of("n1", "host2:9878", "n3", "host4:9878")));
 
     private static ByteBuffer read(String file) throws IOException {
         return ByteBuffer.wrap(Files.readAllBytes(STORED.resolve(file)));
@@ -43,7 +43,7 @@ class StoredRosterTest {
         Files.copy(STORED.resolve("roster.gen-1"), directory.resolve("roster.gen-1"));
         Voters configured = new Voters("g", "n1", new TreeMap<>(Map.of("n1", "host2:9878")), 1);
 
-        assertThat(new Membership(configured, directory.resolve("roster"))
+        assertThat(new CurrentControllers(configured, directory.resolve("roster"))
                         .voters()
                         .addresses())
                 .isEqualTo(EXPECTED.addresses());

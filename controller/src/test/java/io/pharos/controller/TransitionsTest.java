@@ -9,25 +9,25 @@ import static io.pharos.controller.Groups.sure;
 import static io.pharos.controller.Groups.unsure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Identity;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TransitionsTest {
-    private static final GroupState THREE = group(1, sure(1), sure(2), sure(3));
+    private static final BrokerGroupState THREE = group(1, sure(1), sure(2), sure(3));
 
     @Test
     void newGroupHasNoMasterAndContinuesTheEpochsOfItsLog() {
         assertThat(Transitions.create(identity(1, 10, 0), 2, 4, 99))
-                .isEqualTo(new GroupState("c", "g", 99, 1, GroupState.NO_MASTER, 4, 0, 2, List.of(outside(1)), 1));
+                .isEqualTo(new BrokerGroupState("c", "g", 99, 1, BrokerGroupState.NO_MASTER, 4, 0, 2, List.of(outside(1)), 1));
     }
 
     @Test
     void newReplicaGetsTheNextIdOutsideTheSet() {
-        GroupState next = Transitions.register(THREE, identity(4, 40, 0), 2);
+        BrokerGroupState next = Transitions.register(THREE, identity(4, 40, 0), 2);
 
         assertThat(next.members()).containsExactly(sure(1), sure(2), sure(3), outside(4));
         assertThat(next.masterEpoch()).isEqualTo(EPOCH);
@@ -39,12 +39,12 @@ class TransitionsTest {
 
         assertThat(Transitions.register(group(1, sure(1), sure(2), outside(3)), wiped, 2)
                         .members())
-                .extracting(Member::id)
+                .extracting(GroupReplica::id)
                 .containsExactly(1L, 2L, 4L);
-        GroupState both = Transitions.register(THREE, wiped, 2);
+        BrokerGroupState both = Transitions.register(THREE, wiped, 2);
         assertThat(both.members()).hasSize(4);
         assertThat(Transitions.alter(both, Map.of(1L, 0L, 2L, 0L), 2).members())
-                .extracting(Member::id)
+                .extracting(GroupReplica::id)
                 .containsExactly(1L, 2L, 4L);
     }
 
@@ -62,7 +62,7 @@ class TransitionsTest {
 
     @Test
     void restartEndsAMastership() {
-        GroupState next = Transitions.register(THREE, identity(1, 11, 10), 2);
+        BrokerGroupState next = Transitions.register(THREE, identity(1, 11, 10), 2);
 
         assertThat(next.master()).isNull();
         assertThat(next.masterEpoch()).isEqualTo(EPOCH + 1);
@@ -71,7 +71,7 @@ class TransitionsTest {
 
     @Test
     void proposalAddsAndDropsMembersAndMakesThemSure() {
-        GroupState before = group(1, sure(1), unsure(2), sure(3), outside(4));
+        BrokerGroupState before = group(1, sure(1), unsure(2), sure(3), outside(4));
 
         assertThat(Transitions.alter(before, Map.of(1L, 0L, 2L, 20L, 4L, 40L), 2)
                         .members())
@@ -80,7 +80,7 @@ class TransitionsTest {
 
     @Test
     void refusedProposalOnlyRaisesTheSetEpoch() {
-        GroupState before = group(1, sure(1), sure(2), sure(3), outside(4));
+        BrokerGroupState before = group(1, sure(1), sure(2), sure(3), outside(4));
         Map<Long, Long> belowMinimum = Map.of(1L, 0L);
         Map<Long, Long> withoutMaster = Map.of(2L, 0L, 3L, 0L);
         Map<Long, Long> earlierIncarnation = Map.of(1L, 0L, 2L, 0L, 4L, 39L);
@@ -88,7 +88,7 @@ class TransitionsTest {
 
         assertThat(List.of(belowMinimum, withoutMaster, earlierIncarnation, stranger))
                 .allSatisfy(proposal -> {
-                    GroupState next = Transitions.alter(before, proposal, 2);
+                    BrokerGroupState next = Transitions.alter(before, proposal, 2);
                     assertThat(next.members()).isEqualTo(before.members());
                     assertThat(next.setEpoch()).isEqualTo(before.setEpoch() + 1);
                 });
@@ -104,7 +104,7 @@ class TransitionsTest {
 
     @Test
     void electionDropsLostMembersOnlyDownToTheMinimum() {
-        GroupState next = Transitions.elect(group(1, sure(1), unsure(2), sure(3)), 2, 2, List.of(sure(3), sure(1)));
+        BrokerGroupState next = Transitions.elect(group(1, sure(1), unsure(2), sure(3)), 2, 2, List.of(sure(3), sure(1)));
 
         assertThat(next.members()).containsExactly(sure(1), sure(2), outside(3));
         assertThat(next.masterId()).isEqualTo(2);
@@ -113,7 +113,7 @@ class TransitionsTest {
 
     @Test
     void appointedMasterIsTheOnlyMemberAndPassesEveryKnownEpoch() {
-        GroupState next = Transitions.appoint(group(1, sure(1), unsure(2)), 2, 2, 20);
+        BrokerGroupState next = Transitions.appoint(group(1, sure(1), unsure(2)), 2, 2, 20);
 
         assertThat(next.members()).containsExactly(outside(1), sure(2));
         assertThat(next.masterEpoch()).isEqualTo(21);
@@ -121,7 +121,7 @@ class TransitionsTest {
 
     @Test
     void groupThatAwaitsAnOperatorHasNeitherMasterNorSet() {
-        GroupState next = Transitions.awaitOperator(THREE);
+        BrokerGroupState next = Transitions.awaitOperator(THREE);
 
         assertThat(next.master()).isNull();
         assertThat(set(next)).isEmpty();
@@ -131,9 +131,9 @@ class TransitionsTest {
     void groupLevelOnlyRisesAndKeepsAPendingProposalValid() {
         assertThat(Transitions.reportLevels(THREE, sure(2), 2, 1)).isNull();
 
-        GroupState next = Transitions.reportLevels(THREE, sure(2), 3, 3);
+        BrokerGroupState next = Transitions.reportLevels(THREE, sure(2), 3, 3);
         assertThat(next.featureLevel()).isEqualTo(3);
-        assertThat(next.members()).extracting(Member::featureLevel).containsExactly(2, 3, 2);
+        assertThat(next.members()).extracting(GroupReplica::featureLevel).containsExactly(2, 3, 2);
         assertThat(next.setEpoch()).isEqualTo(THREE.setEpoch());
     }
 
@@ -148,7 +148,7 @@ class TransitionsTest {
                         THREE.withoutTokens()))
                 .allSatisfy(next -> {
                     assertThat(next.featureLevel()).isEqualTo(2);
-                    assertThat(next.members()).extracting(Member::featureLevel).containsOnly(2);
+                    assertThat(next.members()).extracting(GroupReplica::featureLevel).containsOnly(2);
                 });
         assertThat(Transitions.register(THREE, identity(2, 21, 20), 1).member(2).featureLevel())
                 .isEqualTo(1);

@@ -12,7 +12,7 @@ import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
 import apache.rocketmq.v2.Status;
 import io.pharos.broker.frontend.bridge.DeadLettering;
 import io.pharos.broker.frontend.call.Brokers;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.call.Handles;
 import io.pharos.broker.frontend.call.Traces;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
@@ -126,13 +126,13 @@ final class Acknowledging {
         return DeadLettering.giveUp(receipt.ack(), receipt.physicalOffset(), step -> call(caller, receipt, step))
                 .thenRun(() -> traces.processed(caller, receipt, request.getMessageId(), false))
                 .handle((acknowledged, failure) -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                        .setStatus(Failures.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
+                        .setStatus(CallFailures.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
                         .build());
     }
 
     /** A push consumer's application never sees the status, and its SDK has nothing to do about a delivery that has ended. */
     private Status statusOf(@Nullable Throwable failure, Caller caller) {
-        if (Failures.isRefusal(failure, PopCodes.NO_MESSAGE) && caller.sdk().has(Sdk.Bug.LEAKS_REFUSED_MESSAGES)) {
+        if (CallFailures.isRefusal(failure, PopCodes.NO_MESSAGE) && caller.sdk().has(Sdk.Bug.LEAKS_REFUSED_MESSAGES)) {
             ClientSession session = sessions.find(caller);
             if (session != null && session.isPushConsumer()) {
                 return NOT_HELD;

@@ -34,7 +34,7 @@ final class Caller extends FrontEndCaller {
         clientId = Objects.requireNonNullElse(headers.get(CLIENT_ID), "");
         language = headers.get(LANGUAGE);
         version = headers.get(VERSION);
-        Authorization signed = Authorization.parse(headers.get(AUTHORIZATION));
+        AuthorizationHeader signed = AuthorizationHeader.parse(headers.get(AUTHORIZATION));
         if (signed == null) {
             accessKey = null;
             credential = null;

@@ -160,7 +160,7 @@ final class ClientSession implements VerifiedConnection, ProxyAware {
     void identify(ClientType type) {
         pushConsumer = type == ClientType.PUSH_CONSUMER || type == ClientType.LITE_PUSH_CONSUMER;
         // A receive does not tell whether its consumer is a lite one.
-        if (ClientSettings.isLite(type)) {
+        if (SdkSettings.isLite(type)) {
             liteConsumer = true;
         }
     }
@@ -198,7 +198,7 @@ final class ClientSession implements VerifiedConnection, ProxyAware {
             hasSettings = true;
             sdk = Sdk.of(settings.getUserAgent()).orElse(caller.sdk());
             identify(settings.getClientType());
-            memberships = ClientSettings.memberships(settings, core.clock().wallMillis());
+            memberships = SdkSettings.memberships(settings, core.clock().wallMillis());
             memberships
                     .values()
                     .forEach(group -> topics.subscribed(group.subscriptions().values()));
@@ -249,7 +249,7 @@ final class ClientSession implements VerifiedConnection, ProxyAware {
     /** Makes a consumer a member of its group until its settings arrive. */
     synchronized void joinGroup(String group) {
         if (memberships.isEmpty()) {
-            memberships = ClientSettings.memberships(group, new TreeMap<>());
+            memberships = SdkSettings.memberships(group, new TreeMap<>());
         }
     }
 

@@ -50,7 +50,7 @@ final class MessagingApi {
     private final Brokers brokers;
     private final ClientSessions sessions;
     private final Statuses statuses;
-    private final Routes routes;
+    private final RouteQueries routes;
     private final Entrance entrance;
     private final Producing producing;
     private final Receiving receiving;
@@ -69,7 +69,7 @@ final class MessagingApi {
         entrance = new Entrance(core, brokers);
         BrokerEndpoints endpoints = new BrokerEndpoints(core, brokers);
         SendTargets targets = new SendTargets(core, brokers, endpoints, new ProxyPlacement(brokers.isProxy()));
-        routes = new Routes(core, brokers, endpoints, targets);
+        routes = new RouteQueries(core, brokers, endpoints, targets);
         producing = new Producing(core, brokers, targets, sessions, statuses);
         ReadableBrokers readable = new ReadableBrokers(core, brokers, endpoints);
         receives = new TopicReceives(core, readable, heapBytes);

@@ -14,7 +14,7 @@ import io.pharos.broker.frontend.call.Brokers;
 import io.pharos.broker.frontend.call.Handles;
 import io.pharos.broker.frontend.call.Traces;
 import io.pharos.broker.frontend.receive.ConsumedTopics;
-import io.pharos.broker.frontend.receive.Delivery;
+import io.pharos.broker.frontend.receive.PoppedBatch;
 import io.pharos.broker.frontend.receive.TopicPops;
 import io.pharos.broker.frontend.receive.TopicReceives;
 import io.pharos.protocol.broker.GroupConfig;
@@ -90,12 +90,12 @@ final class Receiving {
                 renewals == null || attemptId == null || !repeatsAttempts ? null : renewals.brokerOf(attemptId),
                 waitMillis,
                 topicsHeldUp(request, caller, pops),
-                late -> new Delivery(pops, late, stopRenewing).giveBack());
+                late -> new PoppedBatch(pops, late, stopRenewing).giveBack());
         CompletableFuture<TopicPops.Found> popped =
                 push == null ? receives.receive(pops, options) : receiveAtPace(pops, options, push, caller.sdk());
         return popped.thenCompose(found -> {
             Messages response = new Messages(request, caller, memory, renewals, attemptId);
-            return new Delivery(pops, found, stopRenewing)
+            return new PoppedBatch(pops, found, stopRenewing)
                     .deliver(response, traces, inflating)
                     .thenApply(count -> response.finish());
         });
@@ -252,7 +252,7 @@ final class Receiving {
     }
 
     /** The messages of one response. */
-    private final class Messages implements Delivery.Response<Message.Builder> {
+    private final class Messages implements PoppedBatch.Response<Message.Builder> {
         private final ReceiveMessageRequest request;
         private final Caller caller;
         private final CallMemory memory;

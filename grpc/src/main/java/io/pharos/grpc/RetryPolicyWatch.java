@@ -25,7 +25,7 @@ final class RetryPolicyWatch {
         this.sdk = sdk;
         this.send = send;
         group = completed.getSubscription().getGroup().getName();
-        sent = ClientSettings.serverPart(completed);
+        sent = SdkSettings.serverPart(completed);
     }
 
     /** {@code send} returns false if the client does not read its stream now. */

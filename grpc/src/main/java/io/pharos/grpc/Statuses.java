@@ -3,7 +3,7 @@ package io.pharos.grpc;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
 import io.pharos.base.Clock;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.message.InvalidInput;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.RequestFailed;
@@ -43,7 +43,7 @@ final class Statuses {
         if (failure == null) {
             return OK;
         }
-        Throwable cause = Failures.causeOf(failure);
+        Throwable cause = CallFailures.causeOf(failure);
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof ApiException refusal) {
             return of(refusal.code(), message);
@@ -55,7 +55,7 @@ final class Statuses {
             if (RefusalCause.of(refusal) == RefusalCause.DELAY_TOO_LONG) {
                 return of(Code.ILLEGAL_DELIVERY_TIME, refusal.remark());
             }
-            return of(Failures.isDenial(refusal) ? Code.UNAUTHORIZED : codeOf(refusal.code()), refusal.remark());
+            return of(CallFailures.isDenial(refusal) ? Code.UNAUTHORIZED : codeOf(refusal.code()), refusal.remark());
         }
         if (cause instanceof RejectedExecutionException) {
             return of(Code.TOO_MANY_REQUESTS, "the broker is busy; try again later");

@@ -120,7 +120,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
     }
 
     private CompletableFuture<Void> onSettings(Settings sent) {
-        Settings completed = ClientSettings.complete(sent, sdkOf(sent), core);
+        Settings completed = SdkSettings.complete(sent, sdkOf(sent), core);
         ClientSession joined = join();
         new Entrance(core, brokers).sentSettings(call.caller(), sent);
         sessions.reserveSettings(joined, sent);
@@ -158,7 +158,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> implements Clien
         if (earlier != null) {
             earlier.cancel();
         } else if (Sdk.of(sent.getUserAgent()).has(Sdk.Bug.MISSES_EARLY_SETTINGS)) {
-            repeat(command(ClientSettings.serverPart(completed)), FIRST_REPEAT);
+            repeat(command(SdkSettings.serverPart(completed)), FIRST_REPEAT);
         }
     }
 

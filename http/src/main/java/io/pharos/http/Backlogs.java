@@ -2,7 +2,7 @@ package io.pharos.http;
 
 import io.pharos.broker.frontend.bridge.BrokerCore;
 import io.pharos.broker.frontend.call.Brokers;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.receive.ReadableBrokers;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.frame.Reply;
@@ -31,7 +31,7 @@ record Backlogs(BrokerCore core, Brokers brokers, ReadableBrokers readable) {
     }
 
     /** A broker group that is down is left out, because consumers can still work on the others. */
-    CompletableFuture<Response> backlog(Target target, HttpCaller caller) {
+    CompletableFuture<Response> backlog(RequestPath target, HttpCaller caller) {
         // Resent dead letters wait in the group's own retry topic until it pops, so they must start a worker too.
         List<String> topics = Stream.of(
                         target.topic(),
@@ -50,10 +50,10 @@ record Backlogs(BrokerCore core, Brokers brokers, ReadableBrokers readable) {
         });
     }
 
-    private CompletableFuture<Share> query(String brokerName, Target target, String topic, HttpCaller caller) {
+    private CompletableFuture<Share> query(String brokerName, RequestPath target, String topic, HttpCaller caller) {
         return brokers.call(caller, brokerName, target.topic(), new GetGroupLag(target.group(), topic))
                 .thenApply(Share::of)
-                .exceptionallyCompose(failure -> Failures.isOutage(failure)
+                .exceptionallyCompose(failure -> CallFailures.isOutage(failure)
                         ? CompletableFuture.completedFuture(new Share(List.of(), 0, false))
                         : CompletableFuture.failedFuture(failure));
     }

@@ -6,7 +6,7 @@ import io.pharos.broker.frontend.call.Brokers;
 import io.pharos.broker.frontend.call.CallBatch;
 import io.pharos.broker.frontend.call.Handles;
 import io.pharos.broker.frontend.call.Traces;
-import io.pharos.broker.frontend.receive.Delivery;
+import io.pharos.broker.frontend.receive.PoppedBatch;
 import io.pharos.broker.frontend.receive.TopicPops;
 import io.pharos.broker.frontend.receive.TopicReceives;
 import io.pharos.protocol.broker.ChangeInvisibleTime;
@@ -51,8 +51,8 @@ final class Consuming {
         traces = new Traces(core);
     }
 
-    CompletableFuture<Response> receive(Target target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
-        Requests.Receive request = Requests.receive(body);
+    CompletableFuture<Response> receive(RequestPath target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
+        OperationBodies.Receive request = OperationBodies.receive(body);
         TopicPops pops = popsOf(target, request, caller);
         memory.releaseBuffers();
         memory.require((long) request.filter.length() * HEAP_PER_FILTER_CHAR);
@@ -67,15 +67,15 @@ final class Consuming {
                 null,
                 TimeUnit.SECONDS.toMillis(request.waitSeconds),
                 List.of(),
-                late -> new Delivery(pops, late, receipt -> {}).giveBack());
+                late -> new PoppedBatch(pops, late, receipt -> {}).giveBack());
         return receives.receive(pops, options)
-                .thenCompose(found -> deliver(new Delivery(pops, found, receipt -> {}), memory))
+                .thenCompose(found -> deliver(new PoppedBatch(pops, found, receipt -> {}), memory))
                 .exceptionallyCompose(failure -> TopicPops.isEmpty(failure)
                         ? CompletableFuture.completedFuture(ReceivedMessages.none(TopicPops.quotaIn(failure)))
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private CompletableFuture<Response> deliver(Delivery delivery, RequestMemory memory) {
+    private CompletableFuture<Response> deliver(PoppedBatch delivery, RequestMemory memory) {
         ReceivedMessages messages = new ReceivedMessages(memory);
         return delivery.deliver(messages, traces, inflating).thenApply(count -> {
             if (count == 0) {
@@ -85,7 +85,7 @@ final class Consuming {
         });
     }
 
-    private TopicPops popsOf(Target target, Requests.Receive request, HttpCaller caller) {
+    private TopicPops popsOf(RequestPath target, OperationBodies.Receive request, HttpCaller caller) {
         GroupConfig group = core.group(target.group());
         if (PopMode.of(group).broadcast() || LiteGroup.of(group) != null) {
             throw ProblemCode.UNSUPPORTED.because("group[" + target.group() + "] "
@@ -110,8 +110,8 @@ final class Consuming {
     }
 
     /** The results of the failures follow those of the receipts. */
-    CompletableFuture<Response> ack(Target target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
-        Requests.Ack request = Requests.ack(body);
+    CompletableFuture<Response> ack(RequestPath target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
+        OperationBodies.Ack request = OperationBodies.ack(body);
         request.requireOneOutcomeEach();
         int acks = request.receipts.size();
         memory.requireEntries(acks + request.failures.size(), body.remaining());
@@ -125,7 +125,7 @@ final class Consuming {
                                     text.receipt().brokerName(), text.receipt().ack(), null)
                             .thenRun(() -> traces.processed(caller, text.receipt(), text.messageId(), true))));
         }
-        for (Requests.Failure failure : request.failures) {
+        for (OperationBodies.Failure failure : request.failures) {
             results.add(resultOf(
                     target,
                     failure.receipt,
@@ -137,7 +137,7 @@ final class Consuming {
     }
 
     private CompletableFuture<Reply> fail(
-            ReceiptText text, Requests.Failure failure, HttpCaller caller, CallBatch batch) {
+            ReceiptText text, OperationBodies.Failure failure, HttpCaller caller, CallBatch batch) {
         Handles.Receipt receipt = text.receipt();
         Supplier<CompletableFuture<Reply>> giveUp = () -> DeadLettering.giveUp(
                 receipt.ack(), receipt.physicalOffset(), failure.cause, step -> call(caller, receipt, step));
@@ -161,8 +161,8 @@ final class Consuming {
                         : giveUp.get());
     }
 
-    CompletableFuture<Response> extend(Target target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
-        Requests.Extend request = Requests.extend(body);
+    CompletableFuture<Response> extend(RequestPath target, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
+        OperationBodies.Extend request = OperationBodies.extend(body);
         memory.requireEntries(request.receipts.size(), body.remaining());
         long millis = TimeUnit.SECONDS.toMillis(request.invisibleSeconds);
         CallBatch batch = new CallBatch(brokers, caller, target.topic());
@@ -183,7 +183,7 @@ final class Consuming {
 
     /** A receipt that fails does not stop the others. */
     private CompletableFuture<Response.Result> resultOf(
-            Target target, String receipt, Function<ReceiptText, CompletableFuture<?>> action) {
+            RequestPath target, String receipt, Function<ReceiptText, CompletableFuture<?>> action) {
         return CompletableFuture.completedFuture(receipt)
                 .thenCompose(text -> action.apply(ReceiptText.parse(target, text)))
                 .handle((done, failure) ->

@@ -8,7 +8,7 @@ import io.pharos.broker.config.BrokerKeys;
 import io.pharos.broker.frontend.bridge.BrokerCore;
 import io.pharos.broker.frontend.call.BrokerEndpoints;
 import io.pharos.broker.frontend.call.Brokers;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.message.MessageBuilder;
 import io.pharos.broker.frontend.receive.ReadableBrokers;
 import io.pharos.broker.frontend.receive.TopicReceives;
@@ -115,7 +115,7 @@ final class HttpApi {
         try {
             core.authenticate(caller);
         } catch (RequestFailed refusal) {
-            if (refusal.code() != ResponseCode.NO_PERMISSION || Failures.isDenial(refusal)) {
+            if (refusal.code() != ResponseCode.NO_PERMISSION || CallFailures.isDenial(refusal)) {
                 throw refusal;
             }
             throw (caller.credential() == null ? ProblemCode.UNAUTHENTICATED : ProblemCode.ACCESS_DENIED)
@@ -136,7 +136,7 @@ final class HttpApi {
 
     /** Never fails. Must be called on the connection's event loop. */
     CompletableFuture<Response> serve(
-            Target target, HttpHeaders headers, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
+            RequestPath target, HttpHeaders headers, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
         Operation operation = target.operation();
         try {
             Credential user = caller.credential();
@@ -168,7 +168,7 @@ final class HttpApi {
 
     /** A topic has no route while its only broker group is down. Clients give up after a 404, so they must not get one. */
     private Throwable explain(Throwable failure, String topic) {
-        return Failures.isRefusal(failure, ResponseCode.TOPIC_NOT_EXIST)
+        return CallFailures.isRefusal(failure, ResponseCode.TOPIC_NOT_EXIST)
                         && core.cluster().hasOutage(topic)
                 ? ProblemCode.UNAVAILABLE.because(
                         "the name servers or the broker groups of topic[" + topic + "] are down")

@@ -28,7 +28,7 @@ final class HttpExchange {
     private final HttpApi api;
     private final RequestMemory memory;
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
-    private @Nullable Target target;
+    private @Nullable RequestPath target;
     private @Nullable HttpCaller caller;
     private @Nullable Response refusal;
     private boolean hasHead;
@@ -71,7 +71,7 @@ final class HttpExchange {
         omitsBody = head.method().equals(HttpMethod.HEAD);
         statedBytes = coding.isEmpty() ? HttpUtil.getContentLength(head, 0L) : Integer.MAX_VALUE;
         try {
-            Target named = Target.parse(head.uri());
+            RequestPath named = RequestPath.parse(head.uri());
             target = named;
             HttpCaller admitted = api.admit(head, named.operation(), peer);
             api.checkSize(named.operation(), coding.isEmpty() ? statedBytes : 0);

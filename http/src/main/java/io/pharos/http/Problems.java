@@ -1,7 +1,7 @@
 package io.pharos.http;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.message.InvalidInput;
 import io.pharos.protocol.broker.PopCodes;
 import io.pharos.protocol.frame.RequestFailed;
@@ -30,7 +30,7 @@ final class Problems {
     }
 
     Problem of(Throwable failure) {
-        Throwable cause = Failures.causeOf(failure);
+        Throwable cause = CallFailures.causeOf(failure);
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof Problem problem) {
             return problem;
@@ -70,7 +70,7 @@ final class Problems {
             case ResponseCode.NO_PERMISSION ->
                 RefusalCause.of(refusal) == RefusalCause.UNAUTHENTICATED
                         ? ProblemCode.UNAUTHENTICATED
-                        : Failures.isDenial(refusal) ? ProblemCode.ACCESS_DENIED : ProblemCode.FORBIDDEN;
+                        : CallFailures.isDenial(refusal) ? ProblemCode.ACCESS_DENIED : ProblemCode.FORBIDDEN;
             case ResponseCode.SYSTEM_BUSY, PopCodes.POLLING_FULL -> ProblemCode.TOO_MANY_REQUESTS;
             case ResponseCode.REQUEST_CODE_NOT_SUPPORTED -> ProblemCode.UNSUPPORTED;
             case ResponseCode.MESSAGE_ILLEGAL -> ProblemCode.INVALID_MESSAGE;

@@ -78,7 +78,7 @@ final class Producing {
 
     /** Nothing is stored unless all messages are valid. */
     CompletableFuture<Response> batch(String topic, ByteBuffer body, HttpCaller caller, RequestMemory memory) {
-        List<MessageFields> given = Requests.batch(body);
+        List<MessageFields> given = OperationBodies.batch(body);
         memory.requireEntries(given.size(), body.remaining());
         List<PreparedMessage> messages = new ArrayList<>(given.size());
         for (MessageFields fields : given) {
@@ -110,7 +110,7 @@ final class Producing {
     }
 
     CompletableFuture<Response> recall(String topic, ByteBuffer body, HttpCaller caller) {
-        return brokers.recall(caller, topic, Requests.recall(body)).thenApply(id -> Response.empty());
+        return brokers.recall(caller, topic, OperationBodies.recall(body)).thenApply(id -> Response.empty());
     }
 
     private PreparedMessage prepare(String topic, MessageFields fields) {

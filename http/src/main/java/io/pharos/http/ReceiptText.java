@@ -17,7 +17,7 @@ record ReceiptText(String messageId, Handles.Receipt receipt) {
     }
 
     /** Throws {@link InvalidInput} unless the text is a receipt of this group and topic. */
-    static ReceiptText parse(Target target, String text) {
+    static ReceiptText parse(RequestPath target, String text) {
         int dot = text.indexOf('.');
         String id = text.substring(0, Math.max(0, dot));
         return new ReceiptText(

@@ -11,7 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.pharos.broker.frontend.call.Handles;
 import io.pharos.broker.frontend.message.ReservedProperties;
 import io.pharos.broker.frontend.message.StoredMessages;
-import io.pharos.broker.frontend.receive.Delivery;
+import io.pharos.broker.frontend.receive.PoppedBatch;
 import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.message.BodyCodec;
@@ -33,7 +33,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The response to a receive. One thread at a time uses it. */
-final class ReceivedMessages implements Delivery.Response<ReceivedMessages.Inflated> {
+final class ReceivedMessages implements PoppedBatch.Response<ReceivedMessages.Inflated> {
     private static final JsonFactory JSON = new JsonFactory();
 
     /** The end of the year 9999. A producer can store any time, and RFC 3339 has no form for a later one. */

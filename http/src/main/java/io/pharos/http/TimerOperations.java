@@ -29,7 +29,7 @@ record TimerOperations(TopicTimers timers) {
     }
 
     CompletableFuture<Response> cancel(String topic, ByteBuffer body, HttpCaller caller) {
-        String name = Requests.timerName(body);
+        String name = OperationBodies.timerName(body);
         String problem = TimerNames.problem(name);
         if (problem != null) {
             throw ProblemCode.INVALID_REQUEST.because(problem);

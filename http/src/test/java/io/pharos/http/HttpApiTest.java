@@ -344,7 +344,7 @@ class HttpApiTest {
         assertThat(byKey.values()).hasSize(keys).allSatisfy(messages -> {
             assertThat(texts(messages)).containsExactly("0", "1", "2", "3", "4", "5");
             assertThat(receipts(messages).stream()
-                            .map(text -> ReceiptText.parse(new Target(Operation.ACK, "turns", "turns"), text)
+                            .map(text -> ReceiptText.parse(new RequestPath(Operation.ACK, "turns", "turns"), text)
                                     .receipt())
                             .map(receipt ->
                                     receipt.brokerName() + receipt.receipt().queueId())

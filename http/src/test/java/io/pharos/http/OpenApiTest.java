@@ -40,7 +40,7 @@ class OpenApiTest {
     @Test
     void fileHasExactlyTheFieldsHeadersAndCodes() {
         assertThat(namesIn(SCHEMAS.at("/Message/properties"))).isEqualTo(MessageFields.FIELDS);
-        assertThat(namesIn(SCHEMAS.at("/Receive/properties"))).isEqualTo(Requests.RECEIVE_FIELDS);
+        assertThat(namesIn(SCHEMAS.at("/Receive/properties"))).isEqualTo(OperationBodies.RECEIVE_FIELDS);
         assertThat(Description.of(Operation.SEND).get("parameters").findValuesAsText("name"))
                 .isEqualTo(MessageFields.HEADERS);
         assertThat(SCHEMAS.at("/Code/description").asText())
@@ -51,7 +51,7 @@ class OpenApiTest {
 
     @Test
     void receiveHasTheDefaultsOfTheFile() {
-        Requests.Receive defaults = Requests.receive(ByteBuffer.allocate(0));
+        OperationBodies.Receive defaults = OperationBodies.receive(ByteBuffer.allocate(0));
 
         assertThat(SCHEMAS.get("Receive").findValuesAsText("default"))
                 .map(Integer::valueOf)
@@ -60,19 +60,19 @@ class OpenApiTest {
 
     @Test
     void parsersHaveTheRequiredFieldsAndTheRangesOfTheFile() throws IOException {
-        check(Operation.BATCH, Requests::batch, "{'messages':[{'text':'x'}]}");
-        check(Operation.CANCEL_TIMER, Requests::timerName, "{'name':'n'}");
+        check(Operation.BATCH, OperationBodies::batch, "{'messages':[{'text':'x'}]}");
+        check(Operation.CANCEL_TIMER, OperationBodies::timerName, "{'name':'n'}");
         check(
                 Operation.LIST_TIMERS,
                 body -> TimerOperations.listing("T", body),
                 "{'name':'n','from':'2030-01-01T00:00:00Z','to':'2031-01-01T00:00:00Z','limit':1,'cursor':'1:1:a'}");
-        check(Operation.RECALL, Requests::recall, "{'handle':'h'}");
+        check(Operation.RECALL, OperationBodies::recall, "{'handle':'h'}");
         check(
                 Operation.RECEIVE,
-                Requests::receive,
+                OperationBodies::receive,
                 "{'max':1,'waitSeconds':1,'invisibleSeconds':1,'tags':['t'],'sql':null}");
-        check(Operation.ACK, Requests::ack, "{'receipts':['r'],'failures':[{'receipt':'s'}]}");
-        check(Operation.EXTEND, Requests::extend, "{'receipts':['r'],'invisibleSeconds':1}");
+        check(Operation.ACK, OperationBodies::ack, "{'receipts':['r'],'failures':[{'receipt':'s'}]}");
+        check(Operation.EXTEND, OperationBodies::extend, "{'receipts':['r'],'invisibleSeconds':1}");
     }
 
     /** Changes one field of a valid example at a time. */

@@ -33,13 +33,13 @@ class RequestFuzz {
         String text = new String(bytes, 1, bytes.length - 1, ISO_8859_1);
         try {
             switch (bytes[0]) {
-                case 'b' -> Requests.batch(body).forEach(RequestFuzz::prepare);
-                case 'r' -> Requests.receive(body);
+                case 'b' -> OperationBodies.batch(body).forEach(RequestFuzz::prepare);
+                case 'r' -> OperationBodies.receive(body);
                 case 'e' ->
-                    Requests.extend(body)
+                    OperationBodies.extend(body)
                             .receipts
-                            .forEach(receipt -> ReceiptText.parse(new Target(Operation.ACK, "g", "T"), receipt));
-                case 'p' -> Target.parse(text);
+                            .forEach(receipt -> ReceiptText.parse(new RequestPath(Operation.ACK, "g", "T"), receipt));
+                case 'p' -> RequestPath.parse(text);
                 case 'a' -> BasicAuthentication.parse("Basic " + text);
                 case 'o' -> BrowserGuard.checkHost(text);
                 default -> prepare(MessageFields.of(headersOf(text), ByteBuffer.wrap(bytes)));

@@ -11,15 +11,15 @@ import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.nameserver.config.NameServerKeys;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.fence.Fencing;
-import io.pharos.nameserver.handler.Health;
-import io.pharos.nameserver.handler.Internals;
+import io.pharos.nameserver.handler.HandlerParts;
 import io.pharos.nameserver.handler.NameServerRequestTable;
 import io.pharos.nameserver.handler.NameServerRequestTable.Subjects;
+import io.pharos.nameserver.handler.SelfReport;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.kv.PublishedSlots;
 import io.pharos.nameserver.network.AddressAliases;
 import io.pharos.nameserver.network.NetworkSettings;
-import io.pharos.nameserver.peer.Fellows;
+import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.nameserver.route.MinBrokerIdChange;
 import io.pharos.nameserver.route.RouteEffects;
 import io.pharos.nameserver.route.RouteMemory;
@@ -83,7 +83,7 @@ public final class NameServer implements AutoCloseable {
     private final WorkerPool watching;
     private final KvStore kv;
     private final OrderTopicFilter orderTopics = new OrderTopicFilter();
-    private final Fellows peers;
+    private final PeerNameServers peers;
     private final RosterSetup roster;
     private final Routes routes;
     private final RouteWatch watch;
@@ -394,11 +394,11 @@ public final class NameServer implements AutoCloseable {
         return Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     }
 
-    private Internals internals(OperatorCheck operators, AddressAliases aliases, Clock clock) {
+    private HandlerParts internals(OperatorCheck operators, AddressAliases aliases, Clock clock) {
         PublishedSlots slots = new PublishedSlots(kv, clock);
         Scheduler.Cancellation unused = snapshotLoop.every(Duration.ofMinutes(1), slots::expire);
-        return new Internals(
-                new Health(this::lacksQuorum, this::failingJobs, this::certificateFields),
+        return new HandlerParts(
+                new SelfReport(this::lacksQuorum, this::failingJobs, this::certificateFields),
                 operators,
                 roster.membership(),
                 aliases,

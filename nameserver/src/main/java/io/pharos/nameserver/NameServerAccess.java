@@ -2,8 +2,8 @@ package io.pharos.nameserver;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
+import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.access.NameServerPlanes;
-import io.pharos.nameserver.access.Ownership;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.Routes;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     they do not sign
  */
 record NameServerAccess(
-        AccessRules rules, Ownership owners, @Nullable Supplier<Credential> peerCredential) {
+        AccessRules rules, BrokerNameOwners owners, @Nullable Supplier<Credential> peerCredential) {
 
     /**
      * Loads the credentials and keeps reloading them.
@@ -46,7 +46,7 @@ record NameServerAccess(
             throw new IOException("authenticationEnabled=true lets only a server's credential register, and there is"
                     + " none; give all servers the same innerClientAuthenticationCredentials");
         }
-        Ownership owners = new Ownership(credentials == null ? () -> Credentials.NONE : credentials);
+        BrokerNameOwners owners = new BrokerNameOwners(credentials == null ? () -> Credentials.NONE : credentials);
         setup.show(metrics, owners::refusals);
         return new NameServerAccess(setup.rules(), owners, setup.peerCredential());
     }

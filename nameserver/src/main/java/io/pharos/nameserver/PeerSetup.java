@@ -5,7 +5,7 @@ import io.pharos.base.EventLoop;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.nameserver.config.NameServerKeys;
 import io.pharos.nameserver.fence.FenceStore;
-import io.pharos.nameserver.peer.Fellows;
+import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.remoting.RemotingClient;
@@ -21,7 +21,7 @@ final class PeerSetup {
 
     private PeerSetup() {}
 
-    static Fellows of(
+    static PeerNameServers of(
             NameServerConfig config,
             RemotingClient client,
             @Nullable Supplier<Credential> credential,
@@ -29,7 +29,7 @@ final class PeerSetup {
             Routes routes,
             Clock clock,
             EventLoop fenceLoop) {
-        return new Fellows(
+        return new PeerNameServers(
                 config.peers(),
                 (address, request) -> client.call(address, request, RESPONSE_TIMEOUT),
                 credential,
@@ -40,7 +40,7 @@ final class PeerSetup {
     }
 
     /** Polls the peers now, periodically, and after each configuration change. */
-    static void start(ConfigStore<?> settings, Fellows peers, EventLoop fenceLoop) {
+    static void start(ConfigStore<?> settings, PeerNameServers peers, EventLoop fenceLoop) {
         Runnable update = () -> {
             peers.addresses(settings.current().list(NameServerKeys.PEERS));
             peers.poll();
@@ -50,7 +50,7 @@ final class PeerSetup {
         fenceLoop.every(Duration.ofMillis(settings.current().get(NameServerKeys.PEER_POLL_MILLIS)), peers::poll);
     }
 
-    static void registerMetrics(Fellows peers, NameServerMetrics metrics) {
+    static void registerMetrics(PeerNameServers peers, NameServerMetrics metrics) {
         metrics.gauges(
                 "pharos_divergent_brokers",
                 "Brokers that only one of two name servers sees, for two polls or longer.",

@@ -8,7 +8,7 @@ import io.pharos.nameserver.roster.RosterService;
 import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
-import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.internal.roster.RosterEntry;
 import java.io.IOException;
@@ -67,7 +67,7 @@ record RosterSetup(RosterStore store, RosterService membership) {
     /** After a failure, the next registration moves the rest. */
     private static void moveFences(FenceStore fences, String name, BrokerIdentity next) {
         try {
-            for (Decision fence : fences.inForce()) {
+            for (FenceDecision fence : fences.inForce()) {
                 if (fence.key().brokerName().equals(name)) {
                     FenceKey moved = new FenceKey(fence.key().topic(), next.cluster(), next.brokerName());
                     fences.stop(moved, fence.by(), fence.reason(), fence.expiresAtMillis());

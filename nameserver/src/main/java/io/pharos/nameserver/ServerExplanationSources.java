@@ -2,7 +2,7 @@ package io.pharos.nameserver;
 
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.route.ExplanationSources;
-import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.namesrv.GetRouteInfo;
 import io.pharos.server.OpenConnections;
@@ -22,8 +22,8 @@ final class ServerExplanationSources implements ExplanationSources {
     }
 
     @Override
-    public @Nullable Decision fence(FenceKey key) {
-        Decision decision = fences.get(key);
+    public @Nullable FenceDecision fence(FenceKey key) {
+        FenceDecision decision = fences.get(key);
         return decision != null && decision.holdsAt(fences.nowMillis()) ? decision : null;
     }
 

@@ -2,8 +2,8 @@ package io.pharos.nameserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.ListFences;
@@ -55,7 +55,7 @@ class FenceTest {
 
             assertThat(permission(rig)).isEqualTo(4);
             assertThat(DecisionList.decode(rig.call(new ListFences()).body()).decisions())
-                    .extracting(Decision::key)
+                    .extracting(FenceDecision::key)
                     .containsExactly(FenceKey.topic("orders"));
             assertThat(rig.call(new LiftFence(null, null, "orders", null)).code())
                     .isZero();

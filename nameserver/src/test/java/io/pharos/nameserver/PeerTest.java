@@ -3,9 +3,9 @@ package io.pharos.nameserver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.protocol.extension.FellowReport;
 import io.pharos.protocol.extension.GetDivergence;
 import io.pharos.protocol.extension.LiftFence;
+import io.pharos.protocol.extension.PeerReport;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.namesrv.AddWritePermission;
 import io.pharos.protocol.namesrv.GetRouteInfo;
@@ -123,8 +123,8 @@ class PeerTest {
                 "100");
     }
 
-    private static FellowReport.Entry entry(NameServerRig rig, int port) throws Exception {
-        return FellowReport.decode(rig.call(new GetDivergence()).body()).fellows().stream()
+    private static PeerReport.Entry entry(NameServerRig rig, int port) throws Exception {
+        return PeerReport.decode(rig.call(new GetDivergence()).body()).fellows().stream()
                 .filter(peer -> peer.address().endsWith(":" + port))
                 .findFirst()
                 .orElseThrow();

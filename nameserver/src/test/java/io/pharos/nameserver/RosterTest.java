@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.base.FileOps;
 import io.pharos.nameserver.roster.Applicant;
 import io.pharos.nameserver.roster.DuplicateBrokers;
-import io.pharos.nameserver.roster.Membership;
+import io.pharos.nameserver.roster.RosterState;
 import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.protocol.frame.Request;
@@ -293,17 +293,17 @@ public class RosterTest {
     @Test
     void fullRosterForgetsRetiredGroupsAndKeepsMembers() throws Exception {
         RosterStore roster = RosterStore.open(directory, FileOps.system(), clock);
-        for (int i = 0; i <= Membership.MAX_GROUPS; i++) {
+        for (int i = 0; i <= RosterState.MAX_GROUPS; i++) {
             register(roster, broker("b" + i, 0, "b:" + i, null), true);
         }
-        assertThat(roster.current().find("b" + Membership.MAX_GROUPS)).isEmpty();
+        assertThat(roster.current().find("b" + RosterState.MAX_GROUPS)).isEmpty();
 
         change(roster, new ChangeBrokerRoster("b7", State.RETIRED, null));
         register(roster, broker("late", 0, "late:1", null), true);
         roster.save();
 
         assertThat(RosterStore.open(directory, FileOps.system(), clock).groups())
-                .hasSize(Membership.MAX_GROUPS)
+                .hasSize(RosterState.MAX_GROUPS)
                 .map(RosterEntry::name)
                 .contains("late")
                 .doesNotContain("b7");

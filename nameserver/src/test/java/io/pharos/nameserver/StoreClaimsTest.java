@@ -3,7 +3,7 @@ package io.pharos.nameserver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.nameserver.roster.Applicant;
-import io.pharos.nameserver.roster.Membership;
+import io.pharos.nameserver.roster.RosterState;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.protocol.extension.DecisionList;
 import io.pharos.protocol.extension.ListFences;
@@ -280,13 +280,13 @@ class StoreClaimsTest {
             BrokerRoster roster = BrokerRoster.decode(ByteBuffer.wrap(bytes));
             assertThat(roster.groups().get(0).master().superseded()).containsExactly(FIRST, SECOND);
             assertThat(roster.encode()).isEqualTo(bytes);
-            assertThat(refusalBy(roster, StoreClaim.of(SECOND))).isEqualTo(Membership.Reason.FORMER_STORE);
+            assertThat(refusalBy(roster, StoreClaim.of(SECOND))).isEqualTo(RosterState.Reason.FORMER_STORE);
         }
     }
 
-    private static Membership.Reason refusalBy(BrokerRoster stored, StoreClaim claim) {
+    private static RosterState.Reason refusalBy(BrokerRoster stored, StoreClaim claim) {
         Applicant moved = new Applicant(new BrokerIdentity("c", "a", 0, "moved:1"), claim, Set.of(), false, true);
-        Membership.Refusal refusal = Membership.EMPTY
+        RosterState.Refusal refusal = RosterState.EMPTY
                 .merge(stored.groups(), 0)
                 .admit(moved, name -> List.of(), 0)
                 .refusal();
@@ -303,7 +303,7 @@ class StoreClaimsTest {
             StoreRuns snapshot = StoreRuns.NONE.started("0000000a", false);
             StoreClaim store = StoreClaim.of(FIRST);
             assertThat(refusalBy(roster, store.with(snapshot.started("0000000b", false))))
-                    .isEqualTo(Membership.Reason.COPY);
+                    .isEqualTo(RosterState.Reason.COPY);
             assertThat(refusalBy(roster, store.with(snapshot.advanced().started("0000000b", false))))
                     .isNull();
             assertThat(refusalBy(roster, store)).as("an earlier release").isNull();

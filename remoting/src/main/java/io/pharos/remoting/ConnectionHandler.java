@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * time per request.
  *
  * <p>Confined to the channel's event loop, except for {@link #onResponse} and {@link #lastSeenNanos}. Responses that
- * become ready during a read are sent together; see {@link Output}.
+ * become ready during a read are sent together; see {@link ConnectionOutput}.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter
         implements FrameAssembler.Sink, Detector.ProxyListener {
@@ -60,12 +60,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
 
     private final Shared shared;
     private final IdleSweep sweep;
-    private final Admission.@Nullable Ticket ticket;
+    private final ConnectionAdmission.@Nullable Ticket ticket;
     private final FrameAssembler assembler;
     private final WaitingRequests waiting;
-    private final Backlog backlog;
+    private final QueuedRequests backlog;
     private final OutboundMonitor outboundMonitor;
-    private final Output output;
+    private final ConnectionOutput output;
 
     /** The index in the idle sweep, or -1. Owned by {@link IdleSweep}. */
     int slot = -1;
@@ -89,15 +89,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private long activeNanos;
     private volatile long lastSeenNanos;
 
-    ConnectionHandler(Shared shared, IdleSweep sweep, Admission.@Nullable Ticket ticket, Channel channel) {
+    ConnectionHandler(Shared shared, IdleSweep sweep, ConnectionAdmission.@Nullable Ticket ticket, Channel channel) {
         this.shared = shared;
         this.sweep = sweep;
         this.ticket = ticket;
         this.assembler = new FrameAssembler(channel.alloc(), shared.limits().frameLimit(), shared.partialFrames());
         this.waiting = new WaitingRequests(shared.pendingRequests());
         this.outboundMonitor = new OutboundMonitor(shared.queuedResponses());
-        this.output = new Output(this, shared, outboundMonitor);
-        this.backlog = new Backlog(shared.limits().maxWaitingRequests());
+        this.output = new ConnectionOutput(this, shared, outboundMonitor);
+        this.backlog = new QueuedRequests(shared.limits().maxWaitingRequests());
         this.activeNanos = shared.clock().monotonicNanos();
         this.lastSeenNanos = activeNanos;
     }

@@ -35,7 +35,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
     private final ProxyListener connection;
     private final Shared shared;
     private final Setup setup;
-    private final Admission.Ticket ticket;
+    private final ConnectionAdmission.Ticket ticket;
     private @Nullable ByteBuf first;
     private boolean proxyDone;
     private boolean refused;
@@ -56,7 +56,7 @@ final class Detector extends ChannelInboundHandlerAdapter {
         }
     }
 
-    Detector(ProxyListener connection, Shared shared, Setup setup, Admission.Ticket ticket) {
+    Detector(ProxyListener connection, Shared shared, Setup setup, ConnectionAdmission.Ticket ticket) {
         this.connection = connection;
         this.shared = shared;
         this.setup = setup;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class GuardedPeer extends ChannelDuplexHandler implements PortGuard.Peer, Detector.ProxyListener {
     private final Channel channel;
     private final Shared shared;
-    private final Admission.Ticket ticket;
+    private final ConnectionAdmission.Ticket ticket;
     private final long id;
     private volatile String address;
     private volatile boolean proxied;
@@ -26,7 +26,7 @@ final class GuardedPeer extends ChannelDuplexHandler implements PortGuard.Peer, 
     private volatile @Nullable Set<String> certificateNames;
     private long resumeNanos;
 
-    GuardedPeer(Channel channel, Shared shared, Admission.Ticket ticket) {
+    GuardedPeer(Channel channel, Shared shared, ConnectionAdmission.Ticket ticket) {
         this.channel = channel;
         this.shared = shared;
         this.ticket = ticket;

@@ -97,7 +97,7 @@ public final class RemotingClient implements AutoCloseable {
         this.tls = tlsConfig == null ? null : TlsContexts.ofClient(tlsConfig, clock);
         this.shared = new Shared(
                 new FrameFormat(config.serializeType()),
-                new Dispatcher(table, new LogLimiter(clock, "requests that failed", Duration.ofSeconds(10), 20)),
+                new RequestDispatcher(table, new LogLimiter(clock, "requests that failed", Duration.ofSeconds(10), 20)),
                 List.copyOf(listeners),
                 RemotingObserver.NONE,
                 clock,

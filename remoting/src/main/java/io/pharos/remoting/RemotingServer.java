@@ -63,7 +63,7 @@ public final class RemotingServer implements AutoCloseable {
     private final RemotingServerConfig config;
     private final Shared shared;
     private final InboundLimiter inbound;
-    private final Admission admission;
+    private final ConnectionAdmission admission;
     private final EventLoopGroup acceptor;
     private final EventLoopGroup group;
     private final IdentityHashMap<EventExecutor, IdleSweep> sweeps = new IdentityHashMap<>();
@@ -87,7 +87,7 @@ public final class RemotingServer implements AutoCloseable {
                 true);
         shared = new Shared(
                 new FrameFormat(config.serializeType()),
-                new Dispatcher(builder.table, limiter(builder, "requests that failed")),
+                new RequestDispatcher(builder.table, limiter(builder, "requests that failed")),
                 List.copyOf(builder.listeners),
                 builder.observer,
                 builder.clock,
@@ -100,7 +100,7 @@ public final class RemotingServer implements AutoCloseable {
                 new AtomicLong(),
                 new AtomicBoolean());
         inbound = new InboundLimiter(shared.partialFrames());
-        admission = new Admission(
+        admission = new ConnectionAdmission(
                 config.maxConnections(), config.maxConnectionsPerPeer(), rates(builder), this::endIfEmpty);
         TlsContexts tls = TlsContexts.ofServer(config.tls(), builder.clock, builder.scheduler, tasks::add);
         TlsConfig tlsConfig = config.tls();
@@ -375,7 +375,7 @@ public final class RemotingServer implements AutoCloseable {
 
         @Override
         protected void initChannel(Channel channel) {
-            Admission.Ticket ticket = admit(channel);
+            ConnectionAdmission.Ticket ticket = admit(channel);
             if (ticket == null) {
                 return;
             }
@@ -386,7 +386,7 @@ public final class RemotingServer implements AutoCloseable {
 
         @Override
         public @Nullable Peer admit(ChannelHandlerContext ctx, String applicationProtocol) {
-            Admission.Ticket ticket = admit(ctx.channel());
+            ConnectionAdmission.Ticket ticket = admit(ctx.channel());
             if (ticket == null) {
                 return null;
             }
@@ -404,8 +404,8 @@ public final class RemotingServer implements AutoCloseable {
             return guardedPeers.contains(peerId);
         }
 
-        private Admission.@Nullable Ticket admit(Channel channel) {
-            Admission.Ticket ticket = admission.admit();
+        private ConnectionAdmission.@Nullable Ticket admit(Channel channel) {
+            ConnectionAdmission.Ticket ticket = admission.admit();
             if (ticket == null) {
                 refuse(channel, RemotingObserver.Refusal.TOO_MANY);
                 return null;

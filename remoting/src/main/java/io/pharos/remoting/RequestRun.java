@@ -26,7 +26,7 @@ final class RequestRun implements Consumer<Reply> {
      * Creates the state of an accepted request.
      *
      * @param weight the bytes that it counts for until it has its response
-     * @param mayWait whether it counts in the {@link Backlog} too
+     * @param mayWait whether it counts in the {@link QueuedRequests} too
      */
     RequestRun(
             ConnectionHandler handler,

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 record Shared(
         FrameFormat format,
-        Dispatcher dispatcher,
+        RequestDispatcher dispatcher,
         List<ConnectionListener> listeners,
         RemotingObserver observer,
         Clock clock,

@@ -21,7 +21,7 @@ class NoiseTest {
 
     @Test
     void failedRequestLogsAreRateLimited() throws Exception {
-        try (LogLines lines = new LogLines(Dispatcher.class.getName());
+        try (LogLines lines = new LogLines(RequestDispatcher.class.getName());
                 Noisy noisy = new Noisy(config -> config)) {
             for (int i = 0; i < REPEATED; i++) {
                 assertThat(noisy.call(Ping.BROKEN, i)).isEqualTo(1);
@@ -35,7 +35,7 @@ class NoiseTest {
 
     @Test
     void oversizedResponseLogsAreRateLimited() throws Exception {
-        try (LogLines lines = new LogLines(Output.class.getName());
+        try (LogLines lines = new LogLines(ConnectionOutput.class.getName());
                 Noisy noisy = new Noisy(config -> config.serializeType(SerializeType.ROCKETMQ))) {
             for (int i = 0; i < REPEATED; i++) {
                 assertThat(noisy.call(Ping.BIG, i)).isEqualTo(1);

@@ -128,16 +128,16 @@ class PeerRatesTest {
 
     @Test
     void withoutALimitAConnectionHasNoRate() throws Exception {
-        Admission.Ticket unlimited = Objects.requireNonNull(new Admission(0, 5, null, () -> {}).admit());
+        ConnectionAdmission.Ticket unlimited = Objects.requireNonNull(new ConnectionAdmission(0, 5, null, () -> {}).admit());
         assertThat(unlimited.countFor(InetAddress.getLoopbackAddress())).isTrue();
         assertThat(unlimited.rate()).isNull();
     }
 
     @Test
     void forgedProxySourceDoesNotUseTheRealPeersQuota() throws Exception {
-        Admission admission = new Admission(0, 1, rates, () -> {});
-        Admission.Ticket real = Objects.requireNonNull(admission.admit());
-        Admission.Ticket forged = Objects.requireNonNull(admission.admit());
+        ConnectionAdmission admission = new ConnectionAdmission(0, 1, rates, () -> {});
+        ConnectionAdmission.Ticket real = Objects.requireNonNull(admission.admit());
+        ConnectionAdmission.Ticket forged = Objects.requireNonNull(admission.admit());
         assertThat(forged.countFor(InetAddress.getByName("198.51.100.1"))).isTrue();
         assertThat(forged.countForProxySource(PEER)).isTrue();
         assertThat(real.countFor(InetAddress.getByName(PEER))).as("a place").isTrue();

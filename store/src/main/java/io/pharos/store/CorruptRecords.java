@@ -5,7 +5,7 @@ import io.pharos.protocol.message.RecordFormat;
 import io.pharos.store.log.CommitLog;
 import io.pharos.store.log.CorruptRecordException;
 import io.pharos.store.log.RawBatch;
-import io.pharos.store.log.Records;
+import io.pharos.store.log.RecordChecks;
 import io.pharos.store.log.Segment;
 import io.pharos.store.recovery.Fillers;
 import java.io.IOException;
@@ -90,7 +90,7 @@ final class CorruptRecords {
         long at = recordAt(segment, from) == null ? segment.start() : from;
         while (at < Math.min(to, end)) {
             MessageRecord record = recordAt(segment, at);
-            if (record != null && (at + record.size() <= from || Records.isIntact(record))) {
+            if (record != null && (at + record.size() <= from || RecordChecks.isIntact(record))) {
                 at += record.size();
             } else if (isEndMarker(segment, at)) {
                 break;
@@ -115,12 +115,12 @@ final class CorruptRecords {
     }
 
     private static boolean isEndMarker(Segment segment, long offset) throws IOException {
-        return segment.load(segment.index(offset), RecordFormat.BLANK_BYTES) && Records.isEndOfSegment(segment, offset);
+        return segment.load(segment.index(offset), RecordFormat.BLANK_BYTES) && RecordChecks.isEndOfSegment(segment, offset);
     }
 
     private static boolean isIntact(Segment segment, long offset) throws IOException {
         MessageRecord record = recordAt(segment, offset);
-        return record == null ? isEndMarker(segment, offset) : Records.isIntact(record);
+        return record == null ? isEndMarker(segment, offset) : RecordChecks.isIntact(record);
     }
 
     private static long nextIntact(Segment segment, long corrupt, long end) throws IOException {

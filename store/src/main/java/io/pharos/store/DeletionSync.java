@@ -6,7 +6,7 @@ import io.pharos.store.log.CommitLog;
 import io.pharos.store.log.LogScanner;
 import io.pharos.store.log.RawBatch;
 import io.pharos.store.queue.ConsumeQueue;
-import io.pharos.store.queue.Dispatcher;
+import io.pharos.store.queue.QueueDispatcher;
 import io.pharos.store.queue.QueueKey;
 import io.pharos.store.queue.Queues;
 import io.pharos.store.replica.LogBase;
@@ -27,7 +27,7 @@ final class DeletionSync {
 
     private final CommitLog log;
     private final Queues queues;
-    private final Dispatcher dispatcher;
+    private final QueueDispatcher dispatcher;
     private final OffsetTracker tracker;
     private final LogBase base;
 
@@ -39,7 +39,7 @@ final class DeletionSync {
         this.queues = queues;
         this.tracker = tracker;
         this.base = base;
-        dispatcher = new Dispatcher(log, queues, delays, problem -> LOG.warn("queue rebuilt problem=[{}]", problem));
+        dispatcher = new QueueDispatcher(log, queues, delays, problem -> LOG.warn("queue rebuilt problem=[{}]", problem));
         sharedStart = Math.max(log.start(), base.start());
     }
 

@@ -3,7 +3,7 @@ package io.pharos.store;
 import io.pharos.base.Clock;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.log.CommitLog;
-import io.pharos.store.log.Records;
+import io.pharos.store.log.RecordChecks;
 import io.pharos.store.log.Segment;
 import java.io.IOException;
 import java.time.Duration;
@@ -151,8 +151,8 @@ final class LogFlusher {
     /** Returns the first offset whose data differs from what was written; negative if nothing is lost. */
     private static long firstLost(Segment segment, long from, long to) {
         long at = from;
-        while (at < to && !Records.isEndOfSegment(segment, at)) {
-            MessageRecord record = Records.whole(segment, at);
+        while (at < to && !RecordChecks.isEndOfSegment(segment, at)) {
+            MessageRecord record = RecordChecks.whole(segment, at);
             if (record == null) {
                 return at;
             }

@@ -12,7 +12,7 @@ import io.pharos.store.log.RawBatch;
 import io.pharos.store.log.Segment;
 import io.pharos.store.log.WriteBuffer;
 import io.pharos.store.queue.ConsumeQueue;
-import io.pharos.store.queue.Dispatcher;
+import io.pharos.store.queue.QueueDispatcher;
 import io.pharos.store.queue.Queues;
 import io.pharos.store.recovery.StoreLoader;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class LogWriter {
     private volatile StoreSettings settings;
     private final Clock clock;
     private final OffsetTracker tracker;
-    private final Dispatcher dispatcher;
+    private final QueueDispatcher dispatcher;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final Condition committed = lock.newCondition();
@@ -91,7 +91,7 @@ final class LogWriter {
         this.settings = settings;
         this.clock = clock;
         tracker = new OffsetTracker(log, settings.syncFlush(), clock, arrivals);
-        dispatcher = new Dispatcher(
+        dispatcher = new QueueDispatcher(
                 log, queues, settings.delays(), line -> LOG.warn("replicated log is irregular what=[{}]", line));
     }
 

@@ -5,7 +5,7 @@ import io.pharos.protocol.message.DelayLevels;
 import io.pharos.store.log.CommitLog;
 import io.pharos.store.log.LogScanner;
 import io.pharos.store.log.RawBatch;
-import io.pharos.store.log.Records;
+import io.pharos.store.log.RecordChecks;
 import io.pharos.store.log.Segment;
 import io.pharos.store.queue.ConsumeQueue;
 import io.pharos.store.queue.QueueKey;
@@ -57,7 +57,7 @@ final class Truncation {
             Segment segment = log.segmentOf(offset);
             if (segment == null
                     || offset > log.end()
-                    || (CommitLog.recordAt(segment, offset) == null && !Records.isEndOfSegment(segment, offset))) {
+                    || (CommitLog.recordAt(segment, offset) == null && !RecordChecks.isEndOfSegment(segment, offset))) {
                 throw new IOException("cannot truncate at offset " + offset + ": no record starts there. The log spans "
                         + log.start() + " to " + log.end());
             }

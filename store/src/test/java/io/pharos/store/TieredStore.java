@@ -5,8 +5,9 @@ import io.pharos.store.object.ObjectStore;
 import io.pharos.store.object.ObjectStores;
 import io.pharos.store.object.S3Settings;
 import io.pharos.store.queue.QueueKey;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
+import io.pharos.store.tier.LogWindow;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackName;
 import io.pharos.store.tier.PackReader;
@@ -14,7 +15,6 @@ import io.pharos.store.tier.PackWriter;
 import io.pharos.store.tier.QueueSpan;
 import io.pharos.store.tier.TierPools;
 import io.pharos.store.tier.TierReader;
-import io.pharos.store.tier.Window;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import java.util.function.ToIntFunction;
 
 /** Gives a store tiered storage in a directory, without a broker: its catalog changes directly. */
 final class TieredStore implements AutoCloseable {
-    final Catalog catalog = new Catalog();
+    final ObjectCatalog catalog = new ObjectCatalog();
     final ObjectStore objects;
     final TierReader reader;
     final PackReader packs;
@@ -46,17 +46,17 @@ final class TieredStore implements AutoCloseable {
         packs = new PackReader(
                 objects, directory.resolve("indexes"), 32 << 20, Duration.ofMinutes(1), pools.downloads());
         reader = readerOf(catalog, clock);
-        catalog.apply(new CatalogChange.Claim(new Catalog.Identity("store", 0)), 0);
+        catalog.apply(new CatalogChange.Claim(new ObjectCatalog.Identity("store", 0)), 0);
         store.localTier().attach(reader, catalog::uploadedTo, localBytes);
     }
 
-    TierReader readerOf(Catalog listing, Clock clock) {
+    TierReader readerOf(ObjectCatalog listing, Clock clock) {
         return new TierReader(() -> listing, packs, pools.prefetches(), clock);
     }
 
     /** Uploads one window of up to 512 MiB. */
     void upload(ToIntFunction<String> retentionHours) throws IOException {
-        Window window = new Window(store.log(), store.localTier(), catalog.uploadedTo());
+        LogWindow window = new LogWindow(store.log(), store.localTier(), catalog.uploadedTo());
         window.extend(Math.min(store.readableTo(), window.from() + (512 << 20)), record -> true);
         List<Pack> written = new ArrayList<>();
         List<QueueSpan> spans = new ArrayList<>();

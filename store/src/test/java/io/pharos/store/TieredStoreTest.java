@@ -9,9 +9,9 @@ import io.pharos.protocol.message.MessageRecord;
 import io.pharos.store.file.DiskSpace;
 import io.pharos.store.index.RecordKeys;
 import io.pharos.store.queue.QueueKey;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
 import io.pharos.store.tier.CorruptPackException;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackName;
 import io.pharos.store.tier.PackReader;
@@ -128,7 +128,7 @@ class TieredStoreTest {
             }
             ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             tier.catalog.writeTo(snapshot);
-            Catalog restored = Catalog.readFrom(new ByteArrayInputStream(snapshot.toByteArray()));
+            ObjectCatalog restored = ObjectCatalog.readFrom(new ByteArrayInputStream(snapshot.toByteArray()));
             Pack first = restored.packs().get(0);
             TierReader reader = tier.readerOf(restored, clock);
             for (int offset : List.of(1, 0, 2)) {
@@ -357,7 +357,7 @@ class TieredStoreTest {
                 TieredStore tier = new TieredStore(store, directory, 1)) {
             store.append(StoreRig.message("T", 0, "listed"), true).get();
             tier.upload(topic -> 1);
-            Catalog outdated = tier.catalog.copy();
+            ObjectCatalog outdated = tier.catalog.copy();
             for (String topic : List.of("T", "Unlisted", "Filler")) {
                 store.append(StoreRig.message(topic, 0, "x".repeat(25_000)), true)
                         .get();
@@ -383,8 +383,8 @@ class TieredStoreTest {
                 .mapToObj(i ->
                         new Pack(new PackName(0, i * window, i, 72), (i + 1) * window, i, i, -1, window, 100, 10, 0))
                 .toList();
-        Catalog catalog = new Catalog();
-        catalog.apply(new CatalogChange.Claim(new Catalog.Identity("store", 0)), 0);
+        ObjectCatalog catalog = new ObjectCatalog();
+        catalog.apply(new CatalogChange.Claim(new ObjectCatalog.Identity("store", 0)), 0);
         catalog.apply(new CatalogChange.Commit(0, packs.size() * window, packs, List.of()), 0);
         assertThat(catalog.packs()).as("committed without an intent").isEmpty();
         catalog.apply(new CatalogChange.Intent(packs.stream().map(Pack::key).toList(), 0), 0);
@@ -392,7 +392,7 @@ class TieredStoreTest {
 
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         catalog.writeTo(bytes);
-        Catalog read = Catalog.readFrom(new ByteArrayInputStream(bytes.toByteArray()));
+        ObjectCatalog read = ObjectCatalog.readFrom(new ByteArrayInputStream(bytes.toByteArray()));
         assertThat(read.packs().equals(packs)).isTrue();
         assertThat(read.storedBytes()).isEqualTo(100L << 40);
         assertThat(read.heapBytes()).isLessThan(25L << 20);

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the changes of a file to the executor, one at a time. The command reports the members that are down once, at its end. */
-record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog catalog) {
-    Applier(Survey<BrokerState> cluster, ClusterFile file) {
+record Applier(Survey<DeclarableState> cluster, ClusterFile file, ClusterCatalog catalog) {
+    Applier(Survey<DeclarableState> cluster, ClusterFile file) {
         this(cluster, file, ClusterCatalog.of(cluster));
     }
 
@@ -68,9 +68,9 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
     }
 
     /** Null for a topic or group for which the file names brokers. */
-    private @Nullable Sharing sharingOf(Target subject, boolean creates) {
+    private @Nullable Sharing sharingOf(FileItem subject, boolean creates) {
         String name = subject.name();
-        Collection<BrokerState> states = cluster.value().values();
+        Collection<DeclarableState> states = cluster.value().values();
         return switch (subject.type()) {
             case USER ->
                 Sharing.of(CatalogKind.USER)
@@ -96,7 +96,7 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
                                 ? Sharing.ofNewTopic(
                                         name,
                                         states.stream()
-                                                .collect(Collectors.toMap(BrokerState::broker, BrokerState::topics)),
+                                                .collect(Collectors.toMap(DeclarableState::broker, DeclarableState::topics)),
                                         serving()::contains)
                                 : Sharing.of(CatalogKind.TOPIC);
         };
@@ -144,13 +144,13 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
                 .filter(change -> change.action() != Change.Kind.DELETE)
                 .collect(Collectors.groupingBy(Change::broker));
         ChangeExecutor.require(ChangePlan.of(ChangePlan.Kind.ADDITIVE, only(byBroker.keySet()), (broker, before) -> {
-            Set<Target> changed = byBroker.getOrDefault(broker.name(), List.of()).stream()
+            Set<FileItem> changed = byBroker.getOrDefault(broker.name(), List.of()).stream()
                     .map(Change::target)
                     .collect(Collectors.toSet());
             return Step.of(() -> "the file, on " + broker)
-                    .verifiedBy(() -> BrokerState.of(broker).subjects().containsAll(changed))
+                    .verifiedBy(() -> DeclarableState.of(broker).subjects().containsAll(changed))
                     .routing(() -> broker.topics().values().stream()
-                            .filter(topic -> changed.contains(new Target(CatalogKind.TOPIC, topic.name())))
+                            .filter(topic -> changed.contains(new FileItem(CatalogKind.TOPIC, topic.name())))
                             .toList());
         }));
     }
@@ -158,12 +158,12 @@ record Applier(Survey<BrokerState> cluster, ClusterFile file, ClusterCatalog cat
     private List<BrokerClient> serving() {
         return cluster.value().values().stream()
                 .filter(state -> TopicExtension.isServing(state.broker(), state.topics()))
-                .map(BrokerState::broker)
+                .map(DeclarableState::broker)
                 .toList();
     }
 
-    private Survey<BrokerState> only(Set<String> names) {
-        Map<BrokerClient, BrokerState> selected = new LinkedHashMap<>(cluster.value());
+    private Survey<DeclarableState> only(Set<String> names) {
+        Map<BrokerClient, DeclarableState> selected = new LinkedHashMap<>(cluster.value());
         selected.keySet().removeIf(broker -> !names.contains(broker.name()));
         return new Survey<>(cluster.members(), cluster.scope(), selected, List.of());
     }

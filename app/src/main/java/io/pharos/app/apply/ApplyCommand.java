@@ -65,8 +65,8 @@ public final class ApplyCommand extends DestructiveCommand {
         warnOfIneffectiveEntries(wanted);
         Credential credential = connection().credential();
         String caller = credential == null ? null : credential.accessKey();
-        Survey<BrokerState> survey = BrokerState.read(members(), new Scope(cluster, List.of()));
-        List<BrokerState> brokers = List.copyOf(survey.value().values());
+        Survey<DeclarableState> survey = DeclarableState.read(members(), new Scope(cluster, List.of()));
+        List<DeclarableState> brokers = List.copyOf(survey.value().values());
 
         Planner planner = new Planner(admin(), brokers);
         List<Change> changes = new ArrayList<>(planner.plan(wanted, new UserPlanner(overlap, caller)));

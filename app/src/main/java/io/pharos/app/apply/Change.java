@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param broker the group that it changes; {@code all} for the deletion of a topic or a consumer group
  * @param destructive whether it deletes something, or hides messages
  */
-record Change(Kind action, Target target, String broker, String detail, boolean destructive, Runnable apply) {
+record Change(Kind action, FileItem target, String broker, String detail, boolean destructive, Runnable apply) {
     enum Kind {
         CREATE("+"),
         UPDATE("~"),

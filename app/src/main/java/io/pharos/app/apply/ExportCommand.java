@@ -22,7 +22,7 @@ public final class ExportCommand extends ClientCommand {
 
     @Override
     protected int run() {
-        List<BrokerState> brokers = List.copyOf(BrokerState.read(members(), new Scope(cluster, List.of()))
+        List<DeclarableState> brokers = List.copyOf(DeclarableState.read(members(), new Scope(cluster, List.of()))
                 .value()
                 .values());
         Map<String, Object> file = new Exporter(brokers, output()::notice).export();
@@ -31,7 +31,7 @@ public final class ExportCommand extends ClientCommand {
         } else {
             Exporter.toYaml(file).lines().forEach(line -> commandLine().getOut().println(Terminal.safeJson(line)));
         }
-        List<String> missing = BrokerState.missing(members(), brokers);
+        List<String> missing = DeclarableState.missing(members(), brokers);
         return missing.isEmpty()
                 ? DONE
                 : fail("the file is incomplete: " + String.join("; ", missing) + ". Start it, and export again");

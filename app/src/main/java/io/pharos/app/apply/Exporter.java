@@ -30,10 +30,10 @@ import org.snakeyaml.engine.v2.representer.StandardRepresenter;
 
 /** Writes the file that describes a cluster. Applying it changes nothing, unless groups differ in a user or a quota. */
 final class Exporter {
-    private final List<BrokerState> brokers;
+    private final List<DeclarableState> brokers;
     private final Consumer<String> notices;
 
-    Exporter(List<BrokerState> brokers, Consumer<String> notices) {
+    Exporter(List<DeclarableState> brokers, Consumer<String> notices) {
         this.brokers = brokers;
         this.notices = notices;
     }
@@ -56,19 +56,19 @@ final class Exporter {
 
     Map<String, Object> export() {
         Map<String, Object> file = new LinkedHashMap<>();
-        file.put("topics", placed(BrokerState::topics, TopicSettings::describe));
-        file.put("groups", placed(BrokerState::groups, GroupSettings::describe));
+        file.put("topics", placed(DeclarableState::topics, TopicSettings::describe));
+        file.put("groups", placed(DeclarableState::groups, GroupSettings::describe));
         brokers.stream()
                 .flatMap(broker -> broker.groups().values().stream())
                 .flatMap(group -> GroupSettings.unknownMembers(group).stream())
                 .distinct()
                 .forEach(member -> notices.accept("the file lacks the setting " + member + " of consumer groups"));
-        file.put("users", shared(BrokerState::users, Exporter::user, name -> "user " + name));
+        file.put("users", shared(DeclarableState::users, Exporter::user, name -> "user " + name));
         Map<String, Object> quotas = new LinkedHashMap<>();
         Map<String, Object> users = new TreeMap<>();
         Map<String, Object> topics = new TreeMap<>();
         Map<String, Object> groupQuotas = new TreeMap<>();
-        shared(BrokerState::quotasOrNone, Exporter::limits, subject -> "the quota of " + subject)
+        shared(DeclarableState::quotasOrNone, Exporter::limits, subject -> "the quota of " + subject)
                 .forEach((subject, limits) -> {
                     if (subject.equals(QuotaSubject.DEFAULT_USER)) {
                         quotas.put("default", limits);
@@ -88,7 +88,7 @@ final class Exporter {
     }
 
     private <K extends Comparable<K>, T> Map<K, Map<String, Map<String, Object>>> byName(
-            Function<BrokerState, Map<K, T>> table, Function<T, Map<String, Object>> settings) {
+            Function<DeclarableState, Map<K, T>> table, Function<T, Map<String, Object>> settings) {
         Map<K, Map<String, Map<String, Object>>> all = new TreeMap<>();
         brokers.forEach(broker -> table.apply(broker)
                 .forEach((name, item) -> all.computeIfAbsent(name, first -> new LinkedHashMap<>())
@@ -98,7 +98,7 @@ final class Exporter {
 
     /** Items that some groups may lack. The settings in which groups differ go into {@code overrides}. */
     private <T> Map<String, Object> placed(
-            Function<BrokerState, Map<String, T>> table, Function<T, Map<String, Object>> settings) {
+            Function<DeclarableState, Map<String, T>> table, Function<T, Map<String, Object>> settings) {
         Map<String, Object> section = new LinkedHashMap<>();
         byName(table, settings).forEach((name, byBroker) -> {
             Map<String, Object> common =
@@ -124,7 +124,7 @@ final class Exporter {
 
     /** Items that all groups should have alike. */
     private <K extends Comparable<K>, T> Map<K, Object> shared(
-            Function<BrokerState, Map<K, T>> table,
+            Function<DeclarableState, Map<K, T>> table,
             Function<T, Map<String, Object>> settings,
             Function<K, String> label) {
         Map<K, Object> section = new LinkedHashMap<>();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans the changes of one broker's consumer groups, in an order in which the broker accepts each of them. */
 final class GroupPlanner {
-    private final BrokerState broker;
+    private final DeclarableState broker;
     private final List<Update> updates = new ArrayList<>();
 
     /** {@code existing} is null for a new group. */
@@ -37,7 +37,7 @@ final class GroupPlanner {
         }
     }
 
-    GroupPlanner(BrokerState broker) {
+    GroupPlanner(DeclarableState broker) {
         this.broker = broker;
     }
 
@@ -121,7 +121,7 @@ final class GroupPlanner {
         CreateGroup request = new CreateGroup(update.request);
         return new Change(
                 update.existing == null ? Change.Kind.CREATE : Change.Kind.UPDATE,
-                new Target(CatalogKind.GROUP, update.after.name()),
+                new FileItem(CatalogKind.GROUP, update.after.name()),
                 broker.name(),
                 update.detail(),
                 false,

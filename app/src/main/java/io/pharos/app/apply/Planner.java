@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
 /** Compares a file with a cluster. It changes nothing, and throws for every fault that it can foresee. */
 final class Planner {
     private final AdminClient client;
-    private final List<BrokerState> brokers;
+    private final List<DeclarableState> brokers;
     private final List<Change> changes = new ArrayList<>();
 
     /** By broker, the groups as they will be. */
     private final Map<String, List<GroupConfig>> plannedGroups = new HashMap<>();
 
-    Planner(AdminClient client, List<BrokerState> brokers) {
+    Planner(AdminClient client, List<DeclarableState> brokers) {
         this.client = client;
         this.brokers = brokers;
     }
@@ -79,31 +79,31 @@ final class Planner {
     List<Change> deletions(ClusterFile file, @Nullable String caller, Function<CatalogKind, List<String>> unfinished) {
         String cluster = brokers.get(0).broker().ref().cluster();
         List<Change> deletions = new ArrayList<>();
-        unlisted(file.topics(), brokers, BrokerState::topics, unfinished.apply(CatalogKind.TOPIC))
+        unlisted(file.topics(), brokers, DeclarableState::topics, unfinished.apply(CatalogKind.TOPIC))
                 .forEach(topic -> deletions.add(deletion(
-                        new Target(CatalogKind.TOPIC, topic),
+                        new FileItem(CatalogKind.TOPIC, topic),
                         "all",
                         "with its messages",
                         () -> require(new TopicAdmin(client).delete(cluster, topic)))));
-        unlisted(file.groups(), brokers, BrokerState::groups, unfinished.apply(CatalogKind.GROUP))
+        unlisted(file.groups(), brokers, DeclarableState::groups, unfinished.apply(CatalogKind.GROUP))
                 // Lanes go before their base groups.
                 .sorted(Comparator.comparing(group -> !isLane(group)))
                 .forEach(group -> deletions.add(deletion(
-                        new Target(CatalogKind.GROUP, group),
+                        new FileItem(CatalogKind.GROUP, group),
                         "all",
                         "with its offsets and dead letters",
                         () -> require(new GroupAdmin(client).delete(cluster, group)))));
-        for (BrokerState broker : brokers) {
-            unlisted(file.quotas(), List.of(broker), BrokerState::quotasOrNone, List.of())
+        for (DeclarableState broker : brokers) {
+            unlisted(file.quotas(), List.of(broker), DeclarableState::quotasOrNone, List.of())
                     .forEach(subject -> deletions.add(deletion(
-                            Target.of(subject),
+                            FileItem.of(subject),
                             broker.name(),
                             "",
                             () -> broker.broker().call(new DeleteQuota(subject, Set.of())))));
-            unlisted(file.users(), List.of(broker), BrokerState::users, List.of())
+            unlisted(file.users(), List.of(broker), DeclarableState::users, List.of())
                     .filter(user -> !user.equals(caller))
                     .forEach(user -> deletions.add(deletion(
-                            new Target(CatalogKind.USER, user),
+                            new FileItem(CatalogKind.USER, user),
                             broker.name(),
                             "",
                             () -> broker.broker().call(UserRequest.of(UserRequest.Kind.DELETE, user)))));
@@ -113,8 +113,8 @@ final class Planner {
 
     private static <K extends Comparable<K>> Stream<K> unlisted(
             @Nullable Map<K, ?> section,
-            List<BrokerState> states,
-            Function<BrokerState, Map<K, ?>> table,
+            List<DeclarableState> states,
+            Function<DeclarableState, Map<K, ?>> table,
             List<K> unfinished) {
         return section == null
                 ? Stream.empty()
@@ -126,7 +126,7 @@ final class Planner {
                         .sorted();
     }
 
-    private static Change deletion(Target subject, String broker, String detail, Runnable apply) {
+    private static Change deletion(FileItem subject, String broker, String detail, Runnable apply) {
         return new Change(Change.Kind.DELETE, subject, broker, detail, true, apply);
     }
 
@@ -137,9 +137,9 @@ final class Planner {
                 .requireComplete();
     }
 
-    private List<BrokerState> select(ClusterFile.Placed<?> item) {
+    private List<DeclarableState> select(ClusterFile.Placed<?> item) {
         List<String> names = item.brokers();
-        List<String> known = brokers.stream().map(BrokerState::name).toList();
+        List<String> known = brokers.stream().map(DeclarableState::name).toList();
         for (String name : Stream.concat(names.stream(), item.overrides().keySet().stream())
                 .toList()) {
             if (!known.contains(name)) {
@@ -154,9 +154,9 @@ final class Planner {
     }
 
     private void add(
-            Target subject,
+            FileItem subject,
             String remark,
-            BrokerState broker,
+            DeclarableState broker,
             Map<String, Object> before,
             Map<String, Object> after,
             boolean destructive,
@@ -173,7 +173,7 @@ final class Planner {
         }
     }
 
-    private void planTopic(BrokerState broker, String name, ClusterFile.Placed<TopicSettings> wanted) {
+    private void planTopic(DeclarableState broker, String name, ClusterFile.Placed<TopicSettings> wanted) {
         if (!ResourceNames.isUserTopic(name, broker.broker().ref())) {
             throw wanted.source().invalid(name + " is a system, retry or dead-letter topic; remove it from the file");
         }
@@ -197,7 +197,7 @@ final class Planner {
             return after;
         });
         add(
-                new Target(CatalogKind.TOPIC, name),
+                new FileItem(CatalogKind.TOPIC, name),
                 after.writeQueues() > after.readQueues()
                         ? " (warning: with more write queues than read queues, some messages are never consumed)"
                         : "",
@@ -208,14 +208,14 @@ final class Planner {
                 () -> putTopicInOrder(broker, request, after));
     }
 
-    private @Nullable GroupConfig groupAfter(BrokerState broker, String name) {
+    private @Nullable GroupConfig groupAfter(DeclarableState broker, String name) {
         return plannedGroups.getOrDefault(broker.name(), List.of()).stream()
                 .filter(group -> group.name().equals(name))
                 .reduce((before, after) -> after)
                 .orElse(broker.groups().get(name));
     }
 
-    private void putTopicInOrder(BrokerState broker, TopicConfig request, TopicConfig after) {
+    private void putTopicInOrder(DeclarableState broker, TopicConfig request, TopicConfig after) {
         String name = request.name();
         KeyMoves moves = new KeyMoves(client);
         boolean isNew = brokers.stream().noneMatch(any -> any.topics().containsKey(name));
@@ -233,11 +233,11 @@ final class Planner {
         }
     }
 
-    private void putTopic(BrokerState broker, TopicConfig request) {
+    private void putTopic(DeclarableState broker, TopicConfig request) {
         List<BrokerClient> holders = brokers.stream()
                 .filter(other -> TopicExtension.isMissing(broker.topics(), request.name())
                         && !TopicExtension.isMissing(other.topics(), request.name()))
-                .map(BrokerState::broker)
+                .map(DeclarableState::broker)
                 .toList();
         TopicExtension.extend(
                 holders,
@@ -248,7 +248,7 @@ final class Planner {
     }
 
     /** The broker is asked for the attributes of its features only if the built-in ones do not suffice. */
-    private static Map<String, String> attributesAfter(BrokerState broker, TopicConfig request, TopicConfig before) {
+    private static Map<String, String> attributesAfter(DeclarableState broker, TopicConfig request, TopicConfig before) {
         try {
             return TopicAttributes.apply(request, before.attributes());
         } catch (RequestFailed notBuiltIn) {
@@ -262,7 +262,7 @@ final class Planner {
         return BrokerClient.attributeEdits(before, Objects.requireNonNullElse(wanted, before));
     }
 
-    private static boolean needsConfirmation(BrokerState broker, TopicConfig before, TopicConfig after) {
+    private static boolean needsConfirmation(DeclarableState broker, TopicConfig before, TopicConfig after) {
         long hours = ReserveTime.hoursOf(after);
         return after.readQueues() < before.readQueues()
                 || !HoldChanges.losses(broker.broker(), before, after).isEmpty()
@@ -302,7 +302,7 @@ final class Planner {
                 .anyMatch(broker -> LaneSettings.of(broker.groups().get(group)) != null);
     }
 
-    private void planQuota(BrokerState broker, ClusterFile.Limits wanted) {
+    private void planQuota(DeclarableState broker, ClusterFile.Limits wanted) {
         if (broker.quotas() == null) {
             throw wanted.source()
                     .invalid(broker.name() + " does not support quotas; upgrade it, or remove them from the file");
@@ -310,7 +310,7 @@ final class Planner {
         Quota after = wanted.quota();
         Quota before = broker.quotasOrNone().getOrDefault(after.subject(), new Quota(after.subject(), Map.of()));
         Set<Limit> removed = before.without(after.limits().keySet()).limits().keySet();
-        add(Target.of(after.subject()), "", broker, Exporter.limits(before), Exporter.limits(after), false, () -> {
+        add(FileItem.of(after.subject()), "", broker, Exporter.limits(before), Exporter.limits(after), false, () -> {
             broker.broker().call(new SetQuota(after));
             if (!removed.isEmpty()) {
                 broker.broker().call(new DeleteQuota(after.subject(), removed));

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * @param caller the user that runs the command; null if it does not sign
  */
 record UserPlanner(Duration overlap, @Nullable String caller) {
-    List<Change> plan(List<BrokerState> brokers, Collection<ClusterFile.User> users) {
+    List<Change> plan(List<DeclarableState> brokers, Collection<ClusterFile.User> users) {
         List<Change> changes = new ArrayList<>();
         for (ClusterFile.User user : users) {
-            for (BrokerState broker : brokers) {
+            for (DeclarableState broker : brokers) {
                 UserDetails existing = broker.users().get(user.info().name());
                 changes.addAll(existing == null ? List.of(create(broker, user)) : update(broker, existing, user));
             }
@@ -48,7 +48,7 @@ record UserPlanner(Duration overlap, @Nullable String caller) {
         return changes;
     }
 
-    private static Change create(BrokerState broker, ClusterFile.User user) {
+    private static Change create(DeclarableState broker, ClusterFile.User user) {
         UserInfo info = user.info();
         if (info.password() == null) {
             throw user.source()
@@ -60,7 +60,7 @@ record UserPlanner(Duration overlap, @Nullable String caller) {
                         user.entries().stream().map(AclEntry::toString))
                 .collect(Collectors.joining("; "));
         return new Change(
-                Change.Kind.CREATE, new Target(CatalogKind.USER, info.name()), broker.name(), detail, false, () -> {
+                Change.Kind.CREATE, new FileItem(CatalogKind.USER, info.name()), broker.name(), detail, false, () -> {
                     if (BrokerUsers.of(broker.broker()).add(new UserDetails(info, user.entries()))
                             == BrokerUsers.Added.DIFFERENT) {
                         throw AdminException.rejected("somebody else has created the user meanwhile");
@@ -68,7 +68,7 @@ record UserPlanner(Duration overlap, @Nullable String caller) {
                 });
     }
 
-    private List<Change> update(BrokerState state, UserDetails existing, ClusterFile.User user) {
+    private List<Change> update(DeclarableState state, UserDetails existing, ClusterFile.User user) {
         BrokerClient broker = state.broker();
         String name = existing.name();
         UserInfo before = existing.user();
@@ -103,7 +103,7 @@ record UserPlanner(Duration overlap, @Nullable String caller) {
         List<Change> changes = new ArrayList<>();
         steps.forEach((detail, request) -> changes.add(new Change(
                 Change.Kind.UPDATE,
-                new Target(CatalogKind.USER, name),
+                new FileItem(CatalogKind.USER, name),
                 state.name(),
                 detail,
                 false,

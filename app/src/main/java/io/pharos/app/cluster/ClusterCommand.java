@@ -1,5 +1,6 @@
 package io.pharos.app.cluster;
 
+import io.pharos.admin.internal.cluster.Availability;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.BrokerRef;
@@ -8,7 +9,6 @@ import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Report;
-import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
@@ -41,8 +41,8 @@ public final class ClusterCommand extends ClientCommand {
             List<String> slaves,
             boolean fenced,
             Report.@Nullable Stats stats,
-            Verdict sends,
-            Verdict reads,
+            Availability sends,
+            Availability reads,
             @Nullable String behind) {}
 
     @Override

@@ -1,8 +1,8 @@
 package io.pharos.app.cluster;
 
-import io.pharos.admin.internal.recovery.Recovery;
 import io.pharos.admin.internal.recovery.RecoveryStep;
 import io.pharos.admin.internal.recovery.RecoveryStep.Kind;
+import io.pharos.admin.internal.recovery.RecoverySteps;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.app.cli.DestructiveCommand;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class RecoveryCommand extends DestructiveCommand {
         if (replica != null && (broker == null || replica < 0)) {
             throw usage("--replica needs a BROKER, and an id that 'pharos recover --dry-run' lists");
         }
-        Recovery recovery = new Recovery(admin(), broker, replica);
+        RecoverySteps recovery = new RecoverySteps(admin(), broker, replica);
         List<RecoveryStep> left = dryRun ? recovery.next() : carryOut(recovery);
         left.forEach(this::print);
         if (output().isJson()) {
@@ -71,7 +71,7 @@ public final class RecoveryCommand extends DestructiveCommand {
     }
 
     /** Returns the steps that need the operator. */
-    private List<RecoveryStep> carryOut(Recovery recovery) throws IOException, InterruptedException {
+    private List<RecoveryStep> carryOut(RecoverySteps recovery) throws IOException, InterruptedException {
         long since = admin().clock().monotonicNanos();
         long pendingNanos = since;
         boolean hasNewControllers = false;

@@ -1,7 +1,7 @@
 package io.pharos.app.drain;
 
-import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.catchup.CatchUp;
+import io.pharos.admin.internal.catchup.Readmission;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.TopicRoutes;
@@ -49,7 +49,7 @@ public final class AddBrokerCommand extends CatchUpCommand {
             if (!dryRun && roster.isOutdated(broker)) {
                 confirm("admit " + broker + ", whose deleted topics and purged messages then return");
                 // The operator may admit the group before it starts.
-                roster = Admission.find(roster, broker).isEmpty() ? Admission.admit(roster, broker, true) : roster;
+                roster = Readmission.find(roster, broker).isEmpty() ? Readmission.admit(roster, broker, true) : roster;
             }
         }
         if (roster.find(broker).map(RosterEntry::lostStore).isPresent()) {
@@ -59,7 +59,7 @@ public final class AddBrokerCommand extends CatchUpCommand {
                 output().notice("warning: " + broker + " has another store than before; see 'pharos doctor'");
             }
         }
-        BrokerClient target = Admission.target(roster, broker);
+        BrokerClient target = Readmission.target(roster, broker);
         CatchUp plan = CatchUp.of(roster, target, flags);
         if (!plan.hasSources()) {
             if (!acceptStore && !keepData) {

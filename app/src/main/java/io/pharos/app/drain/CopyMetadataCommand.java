@@ -1,7 +1,7 @@
 package io.pharos.app.drain;
 
-import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.catchup.CatchUp;
+import io.pharos.admin.internal.catchup.Readmission;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,6 +20,6 @@ public final class CopyMetadataCommand extends CatchUpCommand {
 
     @Override
     protected int run() throws IOException {
-        return catchUp(CatchUp.from(members(), members().broker(from), Admission.target(members(), to)), to);
+        return catchUp(CatchUp.from(members(), members().broker(from), Readmission.target(members(), to)), to);
     }
 }

@@ -20,7 +20,7 @@ final class BroadcastReader {
 
     private final PollConsumer consumer;
     private final GroupOffsets offsets;
-    private final Start start;
+    private final FromOption start;
 
     /** The queues that were moved to their start, with the group's offset. */
     private final Map<MessageQueue, Long> committed = new HashMap<>();
@@ -29,7 +29,7 @@ final class BroadcastReader {
     private @Nullable UnavailableException unstarted;
 
     /** {@code consumer} is unregistered, and so knows nothing of the group's offsets. */
-    BroadcastReader(PollConsumer consumer, GroupOffsets offsets, Start start) {
+    BroadcastReader(PollConsumer consumer, GroupOffsets offsets, FromOption start) {
         this.consumer = consumer;
         this.offsets = offsets;
         this.start = start;

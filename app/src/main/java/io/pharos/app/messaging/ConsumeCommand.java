@@ -53,9 +53,9 @@ public final class ConsumeCommand extends MessagingCommand {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest|TIME",
-            converter = Start.Converter.class,
+            converter = FromOption.Converter.class,
             description = "Where to start, unless the group has an offset. Default: earliest.")
-    private Start from = Start.EARLIEST;
+    private FromOption from = FromOption.EARLIEST;
 
     @Option(
             names = "--tag",
@@ -117,7 +117,7 @@ public final class ConsumeCommand extends MessagingCommand {
         if (pop != null && (group == null || !lite.isEmpty())) {
             throw usage("--pop and --no-pop need --group, and exclude --lite");
         }
-        if (fromBeginning && !from.equals(Start.EARLIEST)) {
+        if (fromBeginning && !from.equals(FromOption.EARLIEST)) {
             throw usage("give either --from or --from-beginning");
         }
         if (raw && output().isJson()) {
@@ -151,11 +151,11 @@ public final class ConsumeCommand extends MessagingCommand {
         // The request about the group may create it, which a misspelled topic must not.
         List<MessageQueue> queues = client.queues(topic);
         GroupOffsets offsets = new GroupOffsets(this::admin, name);
-        ReadMode mode = queues.isEmpty() ? defaultMode() : chooseMode(client, name, queues, offsets);
-        if (mode == ReadMode.PULL) {
+        GroupReading mode = queues.isEmpty() ? defaultMode() : chooseMode(client, name, queues, offsets);
+        if (mode == GroupReading.PULL) {
             return pull(builder);
         }
-        if (mode == ReadMode.PULL_ALL) {
+        if (mode == GroupReading.PULL_ALL) {
             PollConsumer consumer = builder.unregistered().manualCommit().startPolling();
             BroadcastReader reader = new BroadcastReader(consumer, offsets, from);
             return poll(consumer, reader::poll, reader::commit);
@@ -174,10 +174,10 @@ public final class ConsumeCommand extends MessagingCommand {
     }
 
     /** Without a master, only a pull can read. */
-    private ReadMode chooseMode(PharosClient client, String name, List<MessageQueue> queues, GroupOffsets offsets) {
+    private GroupReading chooseMode(PharosClient client, String name, List<MessageQueue> queues, GroupOffsets offsets) {
         try {
             return client.groupSettings(name, List.of(topic))
-                    .map(settings -> new ReadMode.Choice(
+                    .map(settings -> new GroupReading.Choice(
                                     settings, queues, offsets, from, pop, idle != null, output()::notice)
                             .mode())
                     .orElseGet(this::defaultMode);
@@ -189,8 +189,8 @@ public final class ConsumeCommand extends MessagingCommand {
         }
     }
 
-    private ReadMode defaultMode() {
-        return Boolean.TRUE.equals(pop) ? ReadMode.POP : ReadMode.PULL;
+    private GroupReading defaultMode() {
+        return Boolean.TRUE.equals(pop) ? GroupReading.POP : GroupReading.PULL;
     }
 
     private int pull(ConsumerBuilder builder) {
@@ -233,7 +233,7 @@ public final class ConsumeCommand extends MessagingCommand {
     }
 
     private int receiveLite(PharosClient client) throws InterruptedException {
-        if (group == null || sql != null || !tags.equals("*") || !from.equals(Start.EARLIEST)) {
+        if (group == null || sql != null || !tags.equals("*") || !from.equals(FromOption.EARLIEST)) {
             throw usage(
                     "--lite needs --group, and excludes --tag, --sql and --from; 'pharos lite reset' moves the group");
         }

@@ -50,24 +50,24 @@ final class GroupOffsets {
     }
 
     /** Stores the offset of a start, unless the group has an offset in the queue. */
-    void initialize(MessageQueue queue, Start start) {
+    void initialize(MessageQueue queue, FromOption start) {
         if (find(queue).isEmpty()) {
             commit(queue, offsetOf(queue, start));
         }
     }
 
     /** Whether a queue has messages after the group's offset or, without one, after a start. */
-    boolean hasBacklog(MessageQueue queue, Start start) {
+    boolean hasBacklog(MessageQueue queue, FromOption start) {
         long offset = find(queue).orElseGet(() -> offsetOf(queue, start));
         return range(queue).countFrom(offset) > 0;
     }
 
-    private long offsetOf(MessageQueue queue, Start start) {
+    private long offsetOf(MessageQueue queue, FromOption start) {
         Instant time = start.time();
         if (time != null) {
             return onMaster(queue, broker -> broker.offsetAt(queue.topic(), queue.queueId(), time));
         }
-        return start.equals(Start.LATEST) ? range(queue).max() : range(queue).min();
+        return start.equals(FromOption.LATEST) ? range(queue).max() : range(queue).min();
     }
 
     private QueueRange range(MessageQueue queue) {

@@ -23,9 +23,9 @@ final class PerfConsumeCommand extends LoadCommand {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest|TIME",
-            converter = Start.Converter.class,
+            converter = FromOption.Converter.class,
             description = "Where to start, unless the group has an offset. Default: earliest.")
-    private Start from = Start.EARLIEST;
+    private FromOption from = FromOption.EARLIEST;
 
     @Override
     void load(PharosClient client) {

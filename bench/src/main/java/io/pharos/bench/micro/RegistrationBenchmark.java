@@ -1,6 +1,6 @@
 package io.pharos.bench.micro;
 
-import io.pharos.nameserver.route.Origin;
+import io.pharos.nameserver.route.EventSource;
 import io.pharos.nameserver.route.RegistrationHeader;
 import io.pharos.nameserver.route.RegistrationResult;
 import io.pharos.nameserver.route.Routes;
@@ -46,7 +46,7 @@ public class RegistrationBenchmark {
         RegistrationHeader header = Fleet.header(broker);
         RegistrationDecoder.Decoded decoded =
                 routes.decode(header.identity(), RegistrationCodec.FIRST_FULL_VERSION, false, bytes);
-        return routes.register(header, decoded.registration(), decoded.body(), new Origin(broker + 1L, () -> true));
+        return routes.register(header, decoded.registration(), decoded.body(), new EventSource(broker + 1L, () -> true));
     }
 
     private static ByteBuffer direct(Registration registration) {

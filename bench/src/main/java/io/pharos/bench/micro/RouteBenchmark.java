@@ -1,6 +1,6 @@
 package io.pharos.bench.micro;
 
-import io.pharos.nameserver.route.Origin;
+import io.pharos.nameserver.route.EventSource;
 import io.pharos.nameserver.route.RouteEncoder;
 import io.pharos.nameserver.route.RouteQuery;
 import io.pharos.nameserver.route.Routes;
@@ -43,7 +43,7 @@ public class RouteBenchmark {
     private static Routes routes(long cacheBytes) {
         Routes routes = Fleet.routes(ENCODER, cacheBytes);
         for (int i = 0; i < Fleet.BROKERS; i++) {
-            routes.register(Fleet.header(i), Fleet.registration(100, 1, 8), null, new Origin(i + 1L, () -> true));
+            routes.register(Fleet.header(i), Fleet.registration(100, 1, 8), null, new EventSource(i + 1L, () -> true));
         }
         return routes;
     }

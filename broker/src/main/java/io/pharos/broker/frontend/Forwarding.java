@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pharos.base.Clock;
 import io.pharos.broker.core.request.RelayedConnection;
 import io.pharos.broker.frontend.bridge.BrokerCore;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.state.cluster.ClusterClient;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
@@ -15,8 +15,8 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.access.ForwardBatch;
 import io.pharos.protocol.internal.access.ForwardRequest;
 import io.pharos.protocol.internal.replication.RelayRequest;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Exchange;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
 import java.time.Duration;
@@ -103,7 +103,7 @@ final class Forwarding {
                 .thenCompose(turn -> send(client, address, calls, maxBytes, timeout))
                 .whenComplete((results, failure) -> {
                     lastLargeBatches.remove(address, ended);
-                    if (failure != null && Failures.isOutage(failure)) {
+                    if (failure != null && CallFailures.isOutage(failure)) {
                         // Those that wait would otherwise each wait for their own timeout.
                         ended.completeExceptionally(failure);
                     } else {
@@ -142,7 +142,7 @@ final class Forwarding {
         return ENTRY_BYTES + 3 * chars.sum() + envelope.command().body().remaining();
     }
 
-    CompletionStage<Reply> serve(ForwardRequest request, Exchange exchange, Dispatcher dispatcher) {
+    CompletionStage<Reply> serve(ForwardRequest request, Exchange exchange, RequestDispatcher dispatcher) {
         requireServer(exchange);
         RelayRequest envelope = request.envelope();
         int code = envelope.command().code();
@@ -153,7 +153,7 @@ final class Forwarding {
     }
 
     /** Without access control, the entries count as requests of the broker that has sent them, as single ones do. */
-    CompletionStage<Reply> serve(ForwardBatch batch, Exchange exchange, Dispatcher dispatcher) {
+    CompletionStage<Reply> serve(ForwardBatch batch, Exchange exchange, RequestDispatcher dispatcher) {
         if (!controlled) {
             return BatchServing.serve(
                     batch, entry -> dispatcher.dispatch(exchange.connection(), entry.command()), clock);
@@ -170,7 +170,7 @@ final class Forwarding {
         }
     }
 
-    private static CompletionStage<Reply> dispatch(RelayRequest envelope, Exchange exchange, Dispatcher dispatcher) {
+    private static CompletionStage<Reply> dispatch(RelayRequest envelope, Exchange exchange, RequestDispatcher dispatcher) {
         if (!AddressList.isPeer(envelope.peer())) {
             return CompletableFuture.completedFuture(
                     Reply.failed(ResponseCode.NO_PERMISSION, "this request cannot be forwarded"));

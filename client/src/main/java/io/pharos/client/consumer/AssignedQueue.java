@@ -124,20 +124,20 @@ final class AssignedQueue {
     }
 
     /** Takes the next message for a listener. It counts as buffered until it is acknowledged. */
-    Delivery deliver() {
+    ListenerCall deliver() {
         Deque<PulledMessage> source = !retries.isEmpty() ? retries : !unbatched.isEmpty() ? unbatched : fetched;
         PulledMessage message = source.remove();
         unacknowledged.add(message.queueOffset());
         running++;
-        return new Delivery(this, epoch, message);
+        return new ListenerCall(this, epoch, message);
     }
 
     /** Takes the messages for one listener call, which have equal marks. A message that has failed in this consumer is delivered alone. */
-    List<Delivery> deliver(int max, Function<ReceivedMessage, ?> marks) {
+    List<ListenerCall> deliver(int max, Function<ReceivedMessage, ?> marks) {
         if (max == 1 || !retries.isEmpty() || !unbatched.isEmpty()) {
             return List.of(deliver());
         }
-        List<Delivery> batch = new ArrayList<>();
+        List<ListenerCall> batch = new ArrayList<>();
         Object shared = marks.apply(fetched.element());
         while (batch.size() < max
                 && !fetched.isEmpty()

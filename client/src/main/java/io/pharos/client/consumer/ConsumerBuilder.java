@@ -454,7 +454,7 @@ public final class ConsumerBuilder {
 
         ListenerSpec spec = new ListenerSpec(
                 listener, isManual, maxMessages, threads, maxUnacknowledged, timeout, errorHandler, List.copyOf(fatal));
-        Dispatcher dispatcher = popInvisibleTime != null
+        ListenerDispatcher dispatcher = popInvisibleTime != null
                 ? popDispatcher(settings(mode), spec, retries, popInvisibleTime)
                 : new PullDispatcher(join(mode), retries, spec, observer);
         PushConsumer consumer = new PushConsumer(dispatcher, context.children());
@@ -478,7 +478,7 @@ public final class ConsumerBuilder {
                 new Outages(isOutage));
     }
 
-    private Dispatcher popDispatcher(
+    private ListenerDispatcher popDispatcher(
             ConsumerSettings settings, ListenerSpec spec, RetryRules retries, Duration invisibleTime) {
         Arguments.require(retryDelayLevel == 0, "pop has no delay levels; use retryDelay");
         Arguments.require(

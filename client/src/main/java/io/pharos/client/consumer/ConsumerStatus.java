@@ -3,8 +3,8 @@ package io.pharos.client.consumer;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
 import io.pharos.protocol.broker.GetConsumerStatus;
+import io.pharos.protocol.broker.JsonObjectKeys;
 import io.pharos.protocol.broker.MessageQueue;
-import io.pharos.protocol.broker.ObjectKeys;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.protocol.json.Json;
 import java.io.IOException;
@@ -22,7 +22,7 @@ final class ConsumerStatus {
         return Json.write(json -> {
             json.writeStartObject();
             json.writeFieldName("messageQueueTable");
-            ObjectKeys.write(
+            JsonObjectKeys.write(
                     json, queues, (out, id) -> id.write(out), (out, queue) -> out.writeNumber(queue.consumedOffset()));
             json.writeEndObject();
         });
@@ -34,7 +34,7 @@ final class ConsumerStatus {
         return Json.write(json -> {
             json.writeStartObject();
             json.writeFieldName("mqTable");
-            ObjectKeys.write(json, context.queues, (out, id) -> id.write(out), ConsumerStatus::writeQueue);
+            JsonObjectKeys.write(json, context.queues, (out, id) -> id.write(out), ConsumerStatus::writeQueue);
             json.writeObjectFieldStart("properties");
             json.writeStringField("consumerGroup", settings.group());
             json.writeStringField("PROP_CONSUME_TYPE", settings.membership().consumeType());

@@ -56,7 +56,7 @@ final class FailureReports {
         member = rules.describe(context.clientId, retriesLocally ? RetryRules.Way.LOCAL : RetryRules.Way.SEND_BACK);
     }
 
-    private Pending pendingOf(Delivery delivery) {
+    private Pending pendingOf(ListenerCall delivery) {
         return byBroker.computeIfAbsent(delivery.queue().id.brokerName(), name -> new Pending());
     }
 
@@ -65,7 +65,7 @@ final class FailureReports {
     }
 
     /** The message gets another attempt after a delay. */
-    void failed(Delivery delivery, Throwable cause, Duration delay) {
+    void failed(ListenerCall delivery, Throwable cause, Duration delay) {
         PulledMessage message = delivery.message();
         Pending pending = pendingOf(delivery);
         ReportFailures.Id id = idOf(message);
@@ -89,7 +89,7 @@ final class FailureReports {
     }
 
     /** The message is consumed, skipped or a dead letter. */
-    void finished(Delivery delivery) {
+    void finished(ListenerCall delivery) {
         if (delivery.message().retries() > 0) {
             Pending pending = pendingOf(delivery);
             ReportFailures.Id id = idOf(delivery.message());

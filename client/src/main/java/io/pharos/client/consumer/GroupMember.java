@@ -7,7 +7,7 @@ import io.pharos.client.error.UnavailableException;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Heartbeats;
 import io.pharos.client.internal.Route;
-import io.pharos.client.internal.Routes;
+import io.pharos.client.internal.SharedRoutes;
 import io.pharos.client.metrics.ClientMetrics;
 import io.pharos.protocol.broker.GetConsumerRunningInfo;
 import io.pharos.protocol.broker.GetConsumerStatus;
@@ -179,7 +179,7 @@ final class GroupMember {
             throw context.client.routes().unreachable();
         }
         await(
-                Routes.NEW_TOPIC_GRACE,
+                SharedRoutes.NEW_TOPIC_GRACE,
                 () -> allowMissing
                         || topics.stream()
                                 .allMatch(topic -> context.route(topic).exists()));

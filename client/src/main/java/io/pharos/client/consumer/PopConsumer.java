@@ -10,8 +10,8 @@ import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Futures;
 import io.pharos.client.internal.Namespace;
 import io.pharos.client.internal.Route;
-import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
+import io.pharos.client.internal.SharedRoutes;
 import io.pharos.client.internal.tracing.Observer;
 import io.pharos.client.message.ReceivedMessage;
 import io.pharos.protocol.broker.AckMessage;
@@ -136,7 +136,7 @@ public final class PopConsumer implements AutoCloseable {
                 if (problem == null || (route != null && !route.exists() && allowMissingTopics)) {
                     break;
                 }
-                Duration timeout = route == null ? context.startTimeout() : Routes.NEW_TOPIC_GRACE;
+                Duration timeout = route == null ? context.startTimeout() : SharedRoutes.NEW_TOPIC_GRACE;
                 if (context.clock().monotonicNanos() - began > timeout.toNanos()) {
                     throw problem;
                 }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pops messages and passes them to listener threads. It pops for the idle threads, and for the {@link PrefetchWindow}. */
-final class PopDispatcher implements Dispatcher {
+final class PopDispatcher implements ListenerDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(PopDispatcher.class);
 
     /** A stop waits up to this long for the current pop. Interrupting it could strand the messages of its response. */

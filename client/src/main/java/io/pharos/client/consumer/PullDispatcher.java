@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes the messages of a group member's queues to listener threads. */
-final class PullDispatcher implements Dispatcher {
+final class PullDispatcher implements ListenerDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(PullDispatcher.class);
 
     private final GroupMember member;
@@ -48,9 +48,9 @@ final class PullDispatcher implements Dispatcher {
     /** The messages of one call. */
     private final class Task implements ListenerCalls.Caller {
         private final Worker worker;
-        private final List<Delivery> deliveries;
+        private final List<ListenerCall> deliveries;
 
-        Task(Worker worker, List<Delivery> deliveries) {
+        Task(Worker worker, List<ListenerCall> deliveries) {
             this.worker = worker;
             this.deliveries = deliveries;
         }
@@ -183,14 +183,14 @@ final class PullDispatcher implements Dispatcher {
     }
 
     private void work(Worker worker) {
-        List<Delivery> next = context.guard.get(() -> next(worker));
+        List<ListenerCall> next = context.guard.get(() -> next(worker));
         while (!next.isEmpty()) {
             next = deliver(worker, next);
         }
     }
 
     /** Calls the listener, and returns the messages of the next call. The usual path takes the lock only once. */
-    private List<Delivery> deliver(Worker worker, List<Delivery> deliveries) {
+    private List<ListenerCall> deliver(Worker worker, List<ListenerCall> deliveries) {
         ReceivedMessage[] array = new ReceivedMessage[deliveries.size()];
         for (int i = 0; i < array.length; i++) {
             array[i] = deliveries.get(i).message();
@@ -207,7 +207,7 @@ final class PullDispatcher implements Dispatcher {
         });
     }
 
-    private void apply(List<Delivery> deliveries, @Nullable Failure failure) {
+    private void apply(List<ListenerCall> deliveries, @Nullable Failure failure) {
         retries.apply(deliveries, failure);
         addOpenCalls(-1);
     }
@@ -230,7 +230,7 @@ final class PullDispatcher implements Dispatcher {
     }
 
     /** Waits for messages; empty once the consumer is closed, or the worker is replaced. */
-    private List<Delivery> next(Worker worker) {
+    private List<ListenerCall> next(Worker worker) {
         if (worker.replaced) {
             workers.remove(worker);
             return List.of();
@@ -240,7 +240,7 @@ final class PullDispatcher implements Dispatcher {
             Thread.interrupted();
             try {
                 AssignedQueue queue = member.inbox.take(Long.MAX_VALUE);
-                List<Delivery> deliveries = queue == null ? List.of() : take(queue);
+                List<ListenerCall> deliveries = queue == null ? List.of() : take(queue);
                 if (!deliveries.isEmpty()) {
                     addOpenCalls(1);
                     return deliveries;
@@ -252,8 +252,8 @@ final class PullDispatcher implements Dispatcher {
         return List.of();
     }
 
-    private List<Delivery> take(AssignedQueue queue) {
-        List<Delivery> deliveries = queue.deliver(calls.spec.maxBatchSize(), calls::marksOf);
+    private List<ListenerCall> take(AssignedQueue queue) {
+        List<ListenerCall> deliveries = queue.deliver(calls.spec.maxBatchSize(), calls::marksOf);
         member.inbox.offer(queue);
         return queue.id.topic().startsWith(Names.RETRY) ? retries.withoutWaiting(deliveries) : deliveries;
     }

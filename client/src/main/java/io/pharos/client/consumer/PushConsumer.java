@@ -14,12 +14,12 @@ import java.util.List;
  * <p>If a broker is unavailable, a pop listener repeats its acknowledgements and retry requests for one invisible time.
  */
 public final class PushConsumer implements AutoCloseable {
-    final Dispatcher dispatcher;
+    final ListenerDispatcher dispatcher;
 
     private final Children siblings;
     private volatile boolean paused;
 
-    PushConsumer(Dispatcher dispatcher, Children siblings) {
+    PushConsumer(ListenerDispatcher dispatcher, Children siblings) {
         this.dispatcher = dispatcher;
         this.siblings = siblings;
     }

@@ -51,7 +51,7 @@ final class Retries {
     }
 
     /** Applies the outcome of one call; null acknowledges its messages. */
-    void apply(List<Delivery> call, @Nullable Failure failure) {
+    void apply(List<ListenerCall> call, @Nullable Failure failure) {
         if (failure == null || failure.isSkipped()) {
             call.forEach(this::finish);
         } else if (failure.counts()) {
@@ -62,9 +62,9 @@ final class Retries {
     }
 
     /** Sends the retries that must still wait back to the broker, and returns the others. */
-    List<Delivery> withoutWaiting(List<Delivery> deliveries) {
-        List<Delivery> due = new ArrayList<>(deliveries.size());
-        for (Delivery delivery : deliveries) {
+    List<ListenerCall> withoutWaiting(List<ListenerCall> deliveries) {
+        List<ListenerCall> due = new ArrayList<>(deliveries.size());
+        for (ListenerCall delivery : deliveries) {
             Duration rest = RetryCopies.remainingDelay(delivery.message());
             if (rest.isZero()) {
                 due.add(delivery);
@@ -75,12 +75,12 @@ final class Retries {
         return due;
     }
 
-    private void finish(Delivery delivery) {
+    private void finish(ListenerCall delivery) {
         reports.finished(delivery);
         acknowledge(delivery);
     }
 
-    void acknowledge(Delivery delivery) {
+    void acknowledge(ListenerCall delivery) {
         if (delivery.isCurrent()) {
             delivery.queue().acknowledge(delivery.message());
         }
@@ -88,8 +88,8 @@ final class Retries {
     }
 
     /** Each message gets another call of its own, which is not a retry. */
-    private void callAgain(List<Delivery> call) {
-        for (Delivery delivery : call) {
+    private void callAgain(List<ListenerCall> call) {
+        for (ListenerCall delivery : call) {
             if (delivery.isCurrent() && call.size() == 1) {
                 delivery.queue().retry(delivery.message());
             } else if (delivery.isCurrent()) {
@@ -99,7 +99,7 @@ final class Retries {
         }
     }
 
-    private void failed(Delivery delivery, Failure failure) {
+    private void failed(ListenerCall delivery, Failure failure) {
         MessageQueue queue = delivery.queue().id;
         CompletableFuture<RetryPolicy> policy =
                 rules.needsPolicy(retriesLocally ? RetryRules.Way.LOCAL : RetryRules.Way.SEND_BACK)
@@ -112,7 +112,7 @@ final class Retries {
         }
     }
 
-    private void failed(Delivery delivery, Failure failure, RetryPolicy policy) {
+    private void failed(ListenerCall delivery, Failure failure, RetryPolicy policy) {
         ConsumerSettings settings = context.settings;
         PulledMessage message = delivery.message();
         int limit = rules.limit(policy);
@@ -155,7 +155,7 @@ final class Retries {
     }
 
     /** The broker has chosen the delay. One that does not name it takes no reports, or has made a dead letter. */
-    private void report(Delivery delivery, Failure failure, Command response) {
+    private void report(ListenerCall delivery, Failure failure, Command response) {
         String millis = response.ext().get(RetryFields.DELAY);
         if (millis != null && MILLIS.matcher(millis).matches()) {
             reports.failed(delivery, failure.cause(), Duration.ofMillis(Long.parseLong(millis)));
@@ -163,7 +163,7 @@ final class Retries {
     }
 
     /** The broker may refuse the copy, for example because of its size. A send-back then stores it without the cause. */
-    private void sendDeadLetter(Delivery delivery, Throwable cause) {
+    private void sendDeadLetter(ListenerCall delivery, Throwable cause) {
         PulledMessage message = delivery.message();
         String topic = context.client.namespace().wrap(message.topic());
         context.guard.when(
@@ -183,7 +183,7 @@ final class Retries {
      * @param retries the count of the copy
      * @param timer the first part of the delay
      */
-    private void sendTimedRetry(Delivery delivery, int retries, Duration delay, Duration timer) {
+    private void sendTimedRetry(ListenerCall delivery, int retries, Duration delay, Duration timer) {
         PulledMessage message = delivery.message();
         String topic = context.client.namespace().wrap(message.topic());
         Request copy =
@@ -213,7 +213,7 @@ final class Retries {
                 && KnownRemarks.isIllegalTimer(refusal.code(), refusal.getMessage());
     }
 
-    private void stored(Delivery delivery, boolean dead) {
+    private void stored(ListenerCall delivery, boolean dead) {
         if (dead) {
             reports.finished(delivery);
             LOG.warn(
@@ -238,7 +238,7 @@ final class Retries {
                 "true");
     }
 
-    private void sendBack(Delivery delivery, int level, int limit, Consumer<Command> onStored) {
+    private void sendBack(ListenerCall delivery, int level, int limit, Consumer<Command> onStored) {
         boolean dead = level == DEAD_LETTER_LEVEL;
         Request request = sendBackRequest(delivery.message(), level, limit);
         context.guard.when(
@@ -253,7 +253,7 @@ final class Retries {
                 });
     }
 
-    private void retryLocally(Delivery delivery, Duration delay) {
+    private void retryLocally(ListenerCall delivery, Duration delay) {
         ended(delivery);
         context.guard.after(delay, () -> {
             if (delivery.isCurrent()) {
@@ -263,7 +263,7 @@ final class Retries {
         });
     }
 
-    private void ended(Delivery delivery) {
+    private void ended(ListenerCall delivery) {
         delivery.queue().running--;
         assignment.advance(delivery.queue());
     }

@@ -16,7 +16,7 @@ public record ClientContext(
         String name,
         Namespace namespace,
         Duration requestTimeout,
-        Routes routes,
+        SharedRoutes routes,
         Rpc.Factory network,
         Clock clock,
         Scheduler scheduler,

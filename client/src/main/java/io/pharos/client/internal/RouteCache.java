@@ -23,8 +23,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Routes} from name servers. Its state is confined to the scheduler's thread. */
-public final class RouteCache implements Routes, AutoCloseable {
+/** {@link SharedRoutes} from name servers. Its state is confined to the scheduler's thread. */
+public final class RouteCache implements SharedRoutes, AutoCloseable {
     private static final long MIN_REFRESH_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final Duration PROBE_PERIOD = Duration.ofSeconds(1);

@@ -67,10 +67,10 @@ public final class Producer implements AutoCloseable {
     private final Scheduler.Cancellation heartbeatTimer;
     private final LogLimiter oneWayFailures;
     private final Masters masters;
-    private final Requests requests;
+    private final PendingReplies requests;
     private final Scheduler.Cancellation releaseTimer;
     private final @Nullable TransactionChecks checks;
-    private final @Nullable Decisions decisions;
+    private final @Nullable TransactionDecisions decisions;
 
     Producer(
             ClientContext context,
@@ -88,9 +88,9 @@ public final class Producer implements AutoCloseable {
         heartbeatGuard = new Guard(context.scheduler());
         masters = new Masters(context);
         checks = checker == null ? null : new TransactionChecks(context, settings.group(), checker, masters, observer);
-        decisions = checks == null ? null : new Decisions(context, checks);
+        decisions = checks == null ? null : new TransactionDecisions(context, checks);
         String clientId = context.newClientId();
-        requests = new Requests(context.scheduler(), clientId);
+        requests = new PendingReplies(context.scheduler(), clientId);
         RequestTable.Builder handlers = RequestTable.builder();
         requests.enter(handlers);
         if (checks != null && decisions != null) {
@@ -187,7 +187,7 @@ public final class Producer implements AutoCloseable {
         String storedAt = Objects.requireNonNull(send.storedAt);
         long physicalOffset = MessageId.parse(half.msgId()).physicalOffset();
         String name = message.topic();
-        Decisions.Pending pending = decisions.open(
+        TransactionDecisions.Pending pending = decisions.open(
                 receipt.messageId(),
                 message,
                 commit -> rpc.callChecked(
@@ -291,7 +291,7 @@ public final class Producer implements AutoCloseable {
         Duration limit = Arguments.duration("timeout", timeout);
         long began = context.clock().monotonicNanos();
         registerForReplies(Arguments.topic(context.namespace().wrap(message.topic())));
-        Requests.Pending request =
+        PendingReplies.Pending request =
                 requests.open(message, limit, Duration.ofNanos(context.clock().monotonicNanos() - began));
         try {
             var unused = submit(request.message(), true).exceptionally(failure -> {
@@ -315,7 +315,7 @@ public final class Producer implements AutoCloseable {
         }
         Set<String> addresses = new HashSet<>(route.addresses());
         route.brokers().values().stream()
-                .map(broker -> Requests.replyTopic(broker.cluster()))
+                .map(broker -> PendingReplies.replyTopic(broker.cluster()))
                 .distinct()
                 .forEach(replies ->
                         addresses.addAll(Futures.join(masters.route(replies)).addresses()));
@@ -337,7 +337,7 @@ public final class Producer implements AutoCloseable {
      */
     public void reply(ReceivedMessage request, byte[] body) {
         buffer.checkOpen();
-        Message reply = Requests.replyTo(request, body);
+        Message reply = PendingReplies.replyTo(request, body);
         EncodedMessage encoded = encoder.encode(reply, false);
         SendMessage send = new SendMessage(
                 SendMessage.Form.REPLY_SHORT,
@@ -423,7 +423,7 @@ public final class Producer implements AutoCloseable {
                     synchronous);
             send.observed = observed;
             // Brokers name their cluster, which a reply needs, only in a message that is sent alone.
-            send.solo |= Requests.isRequest(message);
+            send.solo |= PendingReplies.isRequest(message);
             if (decisions != null && !half) {
                 decisions.awaitCommitsBefore(message, settings.sendTimeout());
             }

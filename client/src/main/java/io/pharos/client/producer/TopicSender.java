@@ -9,8 +9,8 @@ import io.pharos.client.internal.Arguments;
 import io.pharos.client.internal.ClientContext;
 import io.pharos.client.internal.Guard;
 import io.pharos.client.internal.Route;
-import io.pharos.client.internal.Routes;
 import io.pharos.client.internal.Rpc;
+import io.pharos.client.internal.SharedRoutes;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.extension.Deduplication;
@@ -510,7 +510,7 @@ final class TopicSender {
     private void expire(long nowNanos) {
         PharosException problem = route == null ? null : route.problem(wireTopic);
         long limit = Math.min(
-                settings.sendTimeout().toNanos(), problem == null ? Long.MAX_VALUE : Routes.NEW_TOPIC_GRACE.toNanos());
+                settings.sendTimeout().toNanos(), problem == null ? Long.MAX_VALUE : SharedRoutes.NEW_TOPIC_GRACE.toNanos());
         Predicate<PendingSend> overdue = send -> !send.finished && nowNanos - send.startNanos >= limit;
         List<PendingSend> expired = new ArrayList<>();
         for (Batch batch : inFlight.keySet()) {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction implements AutoCloseable {
     private final SendReceipt receipt;
     private final Supplier<ReceivedMessage> half;
-    private final Decisions.Pending pending;
+    private final TransactionDecisions.Pending pending;
     private final AtomicReference<@Nullable Boolean> decision = new AtomicReference<>();
     private final AtomicBoolean resolving = new AtomicBoolean();
 
-    Transaction(SendReceipt receipt, Supplier<ReceivedMessage> half, Decisions.Pending pending) {
+    Transaction(SendReceipt receipt, Supplier<ReceivedMessage> half, TransactionDecisions.Pending pending) {
         this.receipt = receipt;
         this.half = half;
         this.pending = pending;

@@ -94,7 +94,7 @@ class ConsumerSimulationTest {
         return Reply.ok(new QueryConsumerOffset.Answer(storedOffset).toExt());
     }
 
-    private Optional<Delivery> takeAfter(long millis) {
+    private Optional<ListenerCall> takeAfter(long millis) {
         cluster.advanceMillis(millis);
         return member.context.guard.get(
                 () -> Optional.ofNullable(member.inbox.take(0)).map(AssignedQueue::deliver));
@@ -173,7 +173,7 @@ class ConsumerSimulationTest {
 
     @Test
     void revokedQueueIsCommittedAndUnlockedOnlyAfterItsListenerReturns() {
-        Delivery running = takeAfter(0).orElseThrow();
+        ListenerCall running = takeAfter(0).orElseThrow();
         members.add("a-sorts-first");
         assertThat(takeAfter(60_000)).isEmpty();
         assertThat(cluster.calls).noneMatch(call -> call.request() instanceof LockQueues lock && lock.unlock());
@@ -191,7 +191,7 @@ class ConsumerSimulationTest {
     @Test
     void rejectedSendBackKeepsTheMessage() {
         failing.add(SendBack.class);
-        Delivery failed = takeAfter(0).orElseThrow();
+        ListenerCall failed = takeAfter(0).orElseThrow();
         member.context.guard.run(() -> retries.apply(List.of(failed), Failure.retry(new IllegalStateException())));
         assertThat(offsetAfter(5000)).contains(5L);
         assertThat(storedOffset).isEqualTo(5);

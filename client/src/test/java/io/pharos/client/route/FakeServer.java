@@ -19,8 +19,8 @@ import io.pharos.protocol.route.TopicRoute;
 import io.pharos.protocol.route.WatchList;
 import io.pharos.remoting.CloseCause;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class FakeServer {
     private final String run;
     private final Scheduler scheduler;
     private final RoutePushes pushes;
-    private final Dispatcher client;
+    private final RequestDispatcher client;
     private final Map<String, Value> values = new HashMap<>();
     private final List<FakeConnection> connections = new ArrayList<>();
     private long number;
@@ -65,7 +65,7 @@ final class FakeServer {
         this.run = run;
         this.scheduler = scheduler;
         this.pushes = pushes;
-        this.client = new Dispatcher(
+        this.client = new RequestDispatcher(
                 pushes.enterInto(RequestTable.builder()).build(),
                 new LogLimiter(new ManualClock(), "requests", Duration.ofSeconds(10), 20));
     }

@@ -14,9 +14,9 @@ import io.pharos.admin.internal.order.OrderedStops;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.console.http.ApiException;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Audit;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class BrokerApi {
         this.drains = drains;
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read("/api/brokers/{broker}/config", this::config);
         routes.change(HandlerType.PATCH, "/api/brokers/{broker}/config", this::setConfig);
         routes.read("/api/brokers/{broker}/drain", input -> drains.watch(broker(reader, input)));

@@ -3,13 +3,13 @@ package io.pharos.console.api;
 import io.pharos.admin.internal.cluster.ConnectedClients;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import java.util.List;
 
 /** The producers, and the clients of gRPC and HTTP. */
 record ClientsApi(AdminClient reader) {
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read("/api/clients", this::list);
     }
 

@@ -7,10 +7,10 @@ import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.console.auth.ClusterUsers;
-import io.pharos.console.history.History;
+import io.pharos.console.history.RateHistory;
 import io.pharos.console.history.Sampler;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Router;
-import io.pharos.console.http.Routes;
 import io.pharos.protocol.auth.Credential;
 import java.time.Duration;
 import java.util.Map;
@@ -30,12 +30,12 @@ public final class ClusterApi implements AutoCloseable {
     private final AdminClient writer;
 
     private final Drains drains;
-    private final History history;
+    private final RateHistory history;
     private final Sampler sampler;
     private final EventLoop sampling = new EventLoop("console-history");
 
     /** The reads with the console's own credential. */
-    private final Snapshots shared;
+    private final ClusterReads shared;
 
     /** A search holds up to 24 Mi characters of bodies, and {@code standalone} shares its heap with the broker. */
     private final Semaphore searches = new Semaphore(1, true);
@@ -43,16 +43,16 @@ public final class ClusterApi implements AutoCloseable {
     /** Each user of the cluster has its own cached reads. */
     private final Cache<String, UserRoutes> byUser;
 
-    private record UserRoutes(Credential credential, Routes routes) {}
+    private record UserRoutes(Credential credential, ApiRoutes routes) {}
 
     public ClusterApi(AdminConfig config, Duration probeTimeout, Clock clock) {
         this.config = config;
         reader = new AdminClient(config, clock, probeTimeout);
         writer = new AdminClient(config, clock);
         drains = new Drains(writer);
-        history = new History(clock);
+        history = new RateHistory(clock);
         sampler = new Sampler(reader, history);
-        shared = new Snapshots(reader);
+        shared = new ClusterReads(reader);
         byUser = Caffeine.newBuilder()
                 .ticker(clock::monotonicNanos)
                 .expireAfterAccess(USER_IDLE)
@@ -74,13 +74,13 @@ public final class ClusterApi implements AutoCloseable {
         sampler.sample();
     }
 
-    private Routes routesOf(Credential user) {
+    private ApiRoutes routesOf(Credential user) {
         UserRoutes known = byUser.getIfPresent(user.accessKey());
         if (known != null && known.credential.matches(user)) {
             return known.routes;
         }
         AdminClient view = reader.viewOf(user);
-        Routes routes = routes(view, writer.actingAs(user), config.signedBy(user), new Snapshots(view));
+        ApiRoutes routes = routes(view, writer.actingAs(user), config.signedBy(user), new ClusterReads(view));
         // A drain runs with the console's credential, and begins at the name servers, which may trust its address.
         routes.forbid(
                 "/api/brokers/{broker}/drain",
@@ -89,8 +89,8 @@ public final class ClusterApi implements AutoCloseable {
         return routes;
     }
 
-    private Routes routes(AdminClient reader, AdminClient writer, AdminConfig config, Snapshots snapshots) {
-        Routes routes = new Routes();
+    private ApiRoutes routes(AdminClient reader, AdminClient writer, AdminConfig config, ClusterReads snapshots) {
+        ApiRoutes routes = new ApiRoutes();
         routes.afterChange(() -> {
             snapshots.invalidate();
             shared.invalidate();
@@ -114,7 +114,7 @@ public final class ClusterApi implements AutoCloseable {
     }
 
     /** Only a right on the cluster shows coming losses, so they are read with the console's credential. */
-    private GroupFacts factsFor(Snapshots user) {
+    private GroupFacts factsFor(ClusterReads user) {
         return new GroupFacts(user.inventory.get(), history.isDenied() ? Map.of() : shared.risks.get());
     }
 

@@ -13,8 +13,8 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.console.http.ApiException;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +29,7 @@ record DeadLetterApi(AdminClient reader, AdminClient writer, SearchQueue searche
     /** A request cannot be cancelled, and a proxy may not wait for longer. */
     private static final long MAX_RESEND_SECONDS = 50;
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read(PATH, input -> searches.run(() -> list(input)));
         routes.read(PATH + "/export", input -> searches.run(() -> export(input)));
         routes.read(
@@ -73,7 +73,7 @@ record DeadLetterApi(AdminClient reader, AdminClient writer, SearchQueue searche
             }
             letters.add(letter);
         });
-        return Routes.report("messages", new Partial<>(letters, failures));
+        return ApiRoutes.report("messages", new Partial<>(letters, failures));
     }
 
     private DeadLetterResend resender(Input input) {

@@ -2,7 +2,7 @@ package io.pharos.console.api;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.pharos.admin.internal.catchup.Admission;
+import io.pharos.admin.internal.catchup.Readmission;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerRef;
 import io.pharos.admin.internal.cluster.FenceAdmin;
@@ -115,8 +115,8 @@ final class Drains implements AutoCloseable {
 
     /** Waits for a running drain to end, or it would stop the writes again. */
     synchronized List<Outcome> undo(AdminClient writer, String name) {
-        cancel(Admission.target(Snapshots.members(writer), name).name());
-        Undrain plan = Undrain.plan(Snapshots.members(writer), name);
+        cancel(Readmission.target(ClusterReads.members(writer), name).name());
+        Undrain plan = Undrain.plan(ClusterReads.members(writer), name);
         BrokerClient broker = plan.broker();
         if (!plan.unconfirmed().isEmpty()) {
             throw new ApiException(

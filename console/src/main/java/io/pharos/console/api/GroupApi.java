@@ -14,8 +14,8 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.console.http.ApiException;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
 final class GroupApi {
     private final AdminClient reader;
     private final AdminClient writer;
-    private final Snapshots snapshots;
+    private final ClusterReads snapshots;
     private final Supplier<GroupFacts> facts;
 
-    GroupApi(AdminClient reader, AdminClient writer, Snapshots snapshots, Supplier<GroupFacts> facts) {
+    GroupApi(AdminClient reader, AdminClient writer, ClusterReads snapshots, Supplier<GroupFacts> facts) {
         this.facts = facts;
         this.reader = reader;
         this.writer = writer;
         this.snapshots = snapshots;
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read("/api/groups", new GroupList(snapshots, facts)::read);
         routes.read("/api/groups/{group}", this::describe);
         routes.read(
                 "/api/groups/{group}/reset",
-                input -> Routes.report(
+                input -> ApiRoutes.report(
                         "preview",
                         new Partial<>(
                                 plan(input.allow("topic", "to", "broker", "queueId", "offset"))
@@ -104,7 +104,7 @@ final class GroupApi {
 
     private Object describe(Input input) {
         String name = input.path("group");
-        return Routes.report(
+        return ApiRoutes.report(
                 "group",
                 QueueAges.describe(reader, Scope.ALL, name)
                         .map(group -> facts.get().addTo(group, name)));

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Responds with a page of the consumer groups. */
-record GroupList(Snapshots snapshots, Supplier<GroupFacts> latestFacts) {
+record GroupList(ClusterReads snapshots, Supplier<GroupFacts> latestFacts) {
     private enum Sort {
         NAME(GroupSelection.Sort.NAME),
         LAG(GroupSelection.Sort.LAG),

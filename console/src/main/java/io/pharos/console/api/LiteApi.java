@@ -3,7 +3,7 @@ package io.pharos.console.api;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.topic.LiteTopicAdmin;
-import io.pharos.console.http.Routes;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.protocol.internal.lite.ListLiteTopics;
 import java.util.Objects;
 
@@ -11,10 +11,10 @@ import java.util.Objects;
 record LiteApi(AdminClient reader) {
     private static final int DEFAULT_LIMIT = 100;
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read(
                 "/api/topics/{topic}/lite",
-                input -> Routes.report(
+                input -> ApiRoutes.report(
                         "lite",
                         new LiteTopicAdmin(reader)
                                 .list(

@@ -20,8 +20,8 @@ import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.client.message.SendReceipt;
 import io.pharos.console.http.ApiException;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,7 +48,7 @@ final class MessageApi {
         this.config = config;
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read("/api/topics/{topic}/messages", input -> search(() -> find(input)));
         routes.read("/api/topics/{topic}/trace", input -> search(() -> trace(input)));
         routes.readByPost("/api/topics/{topic}/tail", input -> searches.run(() -> tail(input)));
@@ -128,7 +128,7 @@ final class MessageApi {
         }
         boolean isId = input.has("id");
         String sought = input.required(isId ? "id" : "key").strip();
-        return Routes.report(
+        return ApiRoutes.report(
                 "traces",
                 Input.at("topic", () -> new MessageTracer(reader, null).trace(input.path("topic"), sought, isId)));
     }
@@ -164,7 +164,7 @@ final class MessageApi {
 
     static Map<String, Object> report(
             Partial<List<StoredMessage>> found, Function<StoredMessage, MessagePreview> preview) {
-        return Routes.report(
+        return ApiRoutes.report(
                 "messages",
                 found.map(messages ->
                         messages.stream().map(preview).map(MessageApi::json).toList()));

@@ -1,15 +1,15 @@
 package io.pharos.console.api;
 
+import io.pharos.admin.internal.cluster.Availability;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
 import io.pharos.admin.internal.cluster.FenceAdmin;
 import io.pharos.admin.internal.cluster.Replica;
 import io.pharos.admin.internal.cluster.Report;
-import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.group.GroupAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.base.Clock;
-import io.pharos.console.http.Routes;
+import io.pharos.console.http.ApiRoutes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class OverviewApi {
     private static final Duration HISTORY = Duration.ofMinutes(15);
 
-    private static final int MAX_SAMPLES = (int) HISTORY.dividedBy(Snapshots.MAX_AGE);
+    private static final int MAX_SAMPLES = (int) HISTORY.dividedBy(ClusterReads.MAX_AGE);
 
-    private final Snapshots snapshots;
+    private final ClusterReads snapshots;
     private final TeamFindings teams;
     private final Clock clock;
     private final Deque<Sample> history = new ArrayDeque<>();
@@ -45,8 +45,8 @@ final class OverviewApi {
             @Nullable Boolean writesStopped,
             List<FenceAdmin.Fence> fences,
             List<Member> replicas,
-            Verdict sends,
-            Verdict reads) {}
+            Availability sends,
+            Availability reads) {}
 
     /** A replica by its broker id, which is 0 for a master. */
     record Member(
@@ -63,14 +63,14 @@ final class OverviewApi {
         }
     }
 
-    OverviewApi(Snapshots snapshots, TeamFindings teams, Clock clock) {
+    OverviewApi(ClusterReads snapshots, TeamFindings teams, Clock clock) {
         this.teams = teams;
         this.snapshots = snapshots;
         this.clock = clock;
-        samples = new Snapshot<>(clock, Snapshots.MAX_AGE, this::addSample);
+        samples = new Snapshot<>(clock, ClusterReads.MAX_AGE, this::addSample);
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read("/api/cluster", input -> describe(snapshots.cluster.get()));
         routes.read("/api/access", input -> Map.of("cluster", snapshots.seesCluster()));
         routes.read(
@@ -100,7 +100,7 @@ final class OverviewApi {
                         group.sends(),
                         group.reads()))
                 .toList();
-        return Routes.report(
+        return ApiRoutes.report(
                 "cluster",
                 new Partial<>(Map.of("nameServers", cluster.nameServers(), "brokers", groups), cluster.failures()));
     }

@@ -7,8 +7,8 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.console.http.ApiException;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
@@ -29,7 +29,7 @@ final class QuotaApi {
         this.writer = new QuotaAdmin(writer);
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read(PATH, this::list);
         routes.change(HandlerType.PUT, PATH, this::replace);
         routes.change(

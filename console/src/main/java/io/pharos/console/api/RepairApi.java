@@ -12,8 +12,8 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.admin.internal.topic.TopicPurge;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -26,7 +26,7 @@ final class RepairApi {
         this.writer = writer;
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         String purge = "/api/topics/{topic}/purge";
         routes.read(purge, input -> {
             TopicPurge plan = purge(input.allow("cluster", "before"));
@@ -49,7 +49,7 @@ final class RepairApi {
         register(routes, "/api/groups/{group}/forget", this::forget);
     }
 
-    private static void register(Routes routes, String path, Function<Input, Repair> planner) {
+    private static void register(ApiRoutes routes, String path, Function<Input, Repair> planner) {
         routes.read(path, input -> preview(planner.apply(input)));
         routes.change(HandlerType.POST, path, input -> planner.apply(input).apply());
     }
@@ -62,7 +62,7 @@ final class RepairApi {
     }
 
     static Object preview(Repair repair) {
-        return Routes.report("preview", new Partial<>(repair.preview(), List.of()));
+        return ApiRoutes.report("preview", new Partial<>(repair.preview(), List.of()));
     }
 
     private static Scope wholeCluster(Input input) {

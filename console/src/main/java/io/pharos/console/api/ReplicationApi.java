@@ -7,7 +7,7 @@ import io.pharos.admin.internal.mirror.MirrorSearch;
 import io.pharos.admin.internal.mirror.MirrorSummary;
 import io.pharos.admin.internal.restart.RestartStatus;
 import io.pharos.admin.internal.rpc.AdminClient;
-import io.pharos.console.http.Routes;
+import io.pharos.console.http.ApiRoutes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +23,12 @@ final class ReplicationApi {
             @Nullable RestartStatus restart,
             List<MirrorSummary> mirrors) {}
 
-    ReplicationApi(AdminClient client, Snapshots snapshots) {
+    ReplicationApi(AdminClient client, ClusterReads snapshots) {
         this.client = client;
-        view = new Snapshot<>(client.clock(), Snapshots.MAX_AGE, () -> read(snapshots.cluster.get()));
+        view = new Snapshot<>(client.clock(), ClusterReads.MAX_AGE, () -> read(snapshots.cluster.get()));
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read("/api/replication", input -> view.get());
     }
 

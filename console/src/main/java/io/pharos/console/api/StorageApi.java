@@ -3,7 +3,7 @@ package io.pharos.console.api;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.storage.StorageAdmin;
-import io.pharos.console.http.Routes;
+import io.pharos.console.http.ApiRoutes;
 
 /** What brokers store in each tier. */
 final class StorageApi {
@@ -15,10 +15,10 @@ final class StorageApi {
         this.reader = new StorageAdmin(reader);
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read(
                 "/api/storage",
-                input -> Routes.report(
+                input -> ApiRoutes.report(
                         "brokers", reader.status(Scope.ALL, input.allow("topic").text("topic"), MAX_TOPICS)));
     }
 }

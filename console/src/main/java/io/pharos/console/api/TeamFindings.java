@@ -3,7 +3,7 @@ package io.pharos.console.api;
 import io.pharos.admin.internal.doctor.Finding;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.topic.TopicAdmin;
-import io.pharos.console.history.History;
+import io.pharos.console.history.RateHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
  * The findings for a user without a right on the cluster. The checks need that right, so they run with the console's
  * credential, and the user gets the findings about its own groups and topics.
  */
-record TeamFindings(Snapshots ofConsole, History history) {
+record TeamFindings(ClusterReads ofConsole, RateHistory history) {
     /** These hide findings about groups, and their texts are not for a team. */
     private static final Set<Check> GAPS =
             Set.of(Check.NOT_CHECKED, Check.UNREACHABLE, Check.GROUP_DOWN, Check.NO_MASTER);
 
-    List<Finding> of(Snapshots team) {
+    List<Finding> of(ClusterReads team) {
         if (history.isDenied()) {
             return List.of(notChecked("the console's own credential may not read the cluster"));
         }

@@ -6,8 +6,8 @@ import io.pharos.admin.internal.message.TimerAdmin;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import io.pharos.protocol.internal.timer.ListPendingTimers;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ record TimerApi(AdminClient reader, AdminClient writer) {
     private static final String PATH = "/api/topics/{topic}/timers";
     private static final int DEFAULT_LIMIT = 50;
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read(PATH, this::list);
         routes.change(HandlerType.DELETE, PATH, this::cancel);
     }
@@ -27,7 +27,7 @@ record TimerApi(AdminClient reader, AdminClient writer) {
         TimerAdmin.Filter filter =
                 new TimerAdmin.Filter(input.path("topic"), input.text("name"), input.time("from"), input.time("to"));
         int limit = input.integer("limit", 1, ListPendingTimers.MAX_LIMIT, DEFAULT_LIMIT);
-        return Routes.report("page", new TimerAdmin(reader).list(Scope.ALL, filter, limit, input.text("cursor")));
+        return ApiRoutes.report("page", new TimerAdmin(reader).list(Scope.ALL, filter, limit, input.text("cursor")));
     }
 
     private List<Outcome> cancel(Input input) {

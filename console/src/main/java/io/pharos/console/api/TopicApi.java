@@ -15,8 +15,8 @@ import io.pharos.admin.internal.topic.RouteExplainer;
 import io.pharos.admin.internal.topic.TopicAdmin;
 import io.pharos.admin.internal.topic.TopicChange;
 import io.pharos.console.http.ApiException;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.storage.ReserveTime;
 import java.util.List;
@@ -33,21 +33,21 @@ final class TopicApi {
     private final AdminClient reader;
     private final AdminClient writer;
     private final TopicAdmin topics;
-    private final Snapshots snapshots;
+    private final ClusterReads snapshots;
 
-    TopicApi(AdminClient reader, AdminClient writer, Snapshots snapshots) {
+    TopicApi(AdminClient reader, AdminClient writer, ClusterReads snapshots) {
         this.reader = reader;
         this.writer = writer;
         this.topics = new TopicAdmin(writer);
         this.snapshots = snapshots;
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read("/api/topics", this::list);
         routes.read("/api/topics/{topic}", input -> describe(input.path("topic")));
         routes.read(
                 "/api/topics/{topic}/route",
-                input -> Routes.report("nameServers", RouteExplainer.explain(reader, input.path("topic"))));
+                input -> ApiRoutes.report("nameServers", RouteExplainer.explain(reader, input.path("topic"))));
         routes.change(HandlerType.POST, "/api/topics", this::create);
         routes.change(HandlerType.PATCH, "/api/topics/{topic}", this::update);
         routes.change(HandlerType.DELETE, "/api/topics/{topic}", this::delete);
@@ -81,7 +81,7 @@ final class TopicApi {
     }
 
     private Object describe(String topic) {
-        Map<String, Object> fields = Routes.report("brokers", new TopicAdmin(reader).describe(Scope.ALL, topic));
+        Map<String, Object> fields = ApiRoutes.report("brokers", new TopicAdmin(reader).describe(Scope.ALL, topic));
         return snapshots.inventory.get().withSize(fields, topic);
     }
 

@@ -9,8 +9,8 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.console.http.ApiException;
+import io.pharos.console.http.ApiRoutes;
 import io.pharos.console.http.Input;
-import io.pharos.console.http.Routes;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.internal.access.AclAction;
 import io.pharos.protocol.internal.access.AclEntry;
@@ -56,7 +56,7 @@ final class UserApi {
         this.writer = new AccessAdmin(writer);
     }
 
-    void register(Routes routes) {
+    void register(ApiRoutes routes) {
         routes.read(USERS, this::list);
         routes.read(USER, this::describe);
         routes.read(USER + "/check", this::check);
@@ -108,7 +108,7 @@ final class UserApi {
     private Object check(Input input) {
         input.allow("action", "resource", "sourceIp");
         AclAction action = parse("action", () -> AclAction.parse(input.required("action")));
-        return Routes.report(
+        return ApiRoutes.report(
                 "decisions",
                 reader.check(
                         Scope.ALL,

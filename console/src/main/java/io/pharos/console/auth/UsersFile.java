@@ -38,7 +38,7 @@ public final class UsersFile {
     private final Path file;
     private String lastProblem = "";
 
-    record Account(String name, Role role, PasswordHash password) {}
+    record Account(String name, UserRole role, PasswordHash password) {}
 
     private UsersFile(Path file) {
         this.file = file;
@@ -62,7 +62,7 @@ public final class UsersFile {
      *
      * @throws IllegalArgumentException if the name or the password is not allowed
      */
-    public static void put(Path file, String name, Role role, String password) throws IOException {
+    public static void put(Path file, String name, UserRole role, String password) throws IOException {
         checkName(name);
         if (password.length() < MIN_PASSWORD) {
             throw new IllegalArgumentException("the password must have at least " + MIN_PASSWORD + " characters");
@@ -154,9 +154,9 @@ public final class UsersFile {
             throw new IllegalArgumentException("expected name:role:hash in UTF-8");
         }
         checkName(fields[0]);
-        Role role = switch (fields[1].toLowerCase(Locale.ROOT)) {
-            case "viewer" -> Role.VIEWER;
-            case "operator" -> Role.OPERATOR;
+        UserRole role = switch (fields[1].toLowerCase(Locale.ROOT)) {
+            case "viewer" -> UserRole.VIEWER;
+            case "operator" -> UserRole.OPERATOR;
             default -> throw new IllegalArgumentException("the role must be viewer or operator");
         };
         return new Account(fields[0], role, PasswordHash.parse(fields[2]));

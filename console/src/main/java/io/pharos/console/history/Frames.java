@@ -28,7 +28,7 @@ final class Frames {
         while (hasRecentFor(DETAIL_NANOS + MERGED_NANOS)) {
             mergeOldest();
         }
-        merged.removeIf(old -> frame.endNanos - old.endNanos >= History.RETENTION.toNanos());
+        merged.removeIf(old -> frame.endNanos - old.endNanos >= RateHistory.RETENTION.toNanos());
         while (bytes() > maxBytes) {
             if (hasRecentFor(MERGED_NANOS)) {
                 mergeOldest();

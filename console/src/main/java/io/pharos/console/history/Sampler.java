@@ -17,7 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Fills a {@link History} with one request to each master, whether or not anybody watches. Thread-safe. */
+/** Fills a {@link RateHistory} with one request to each master, whether or not anybody watches. Thread-safe. */
 public final class Sampler {
     private static final Duration PERIOD = Duration.ofSeconds(10);
 
@@ -30,12 +30,12 @@ public final class Sampler {
     private static final String NAME_SERVERS = "name servers";
 
     private final AdminClient client;
-    private final History history;
+    private final RateHistory history;
     private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
     private record Refusal(AdminException cause, long nanos) {}
 
-    public Sampler(AdminClient client, History history) {
+    public Sampler(AdminClient client, RateHistory history) {
         this.client = client;
         this.history = history;
     }

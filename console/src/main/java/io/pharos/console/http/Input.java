@@ -33,7 +33,7 @@ public final class Input {
     }
 
     static Input ofQuery(Context context) {
-        ObjectNode fields = Json.MAPPER.createObjectNode();
+        ObjectNode fields = RequestBodies.MAPPER.createObjectNode();
         context.queryParamMap().forEach((name, values) -> {
             if (values.size() != 1) {
                 throw ApiException.invalid(name, "must be given once, in valid URL encoding");
@@ -66,7 +66,7 @@ public final class Input {
             throw new ApiException(400, null, "this request takes its fields in a JSON body, not in the query");
         }
         try {
-            JsonNode parsed = body.length == 0 ? Json.MAPPER.createObjectNode() : Json.MAPPER.readTree(body);
+            JsonNode parsed = body.length == 0 ? RequestBodies.MAPPER.createObjectNode() : RequestBodies.MAPPER.readTree(body);
             if (parsed instanceof ObjectNode object) {
                 return new Input(context, object);
             }
@@ -74,7 +74,7 @@ public final class Input {
             throw new ApiException(
                     400,
                     null,
-                    "the request body has more than " + Json.MAX_TOKENS + " JSON tokens, or is nested too deeply");
+                    "the request body has more than " + RequestBodies.MAX_TOKENS + " JSON tokens, or is nested too deeply");
         } catch (IOException malformed) {
             // The parser's message quotes the input, which may be a password.
             throw new ApiException(400, null, "the request body is not valid JSON, or repeats a field");

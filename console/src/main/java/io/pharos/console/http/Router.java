@@ -8,10 +8,10 @@ import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
-import io.pharos.console.auth.Role;
-import io.pharos.console.auth.Sessions;
-import io.pharos.console.auth.Sessions.User;
+import io.pharos.console.auth.Logins;
+import io.pharos.console.auth.Logins.User;
 import io.pharos.console.auth.SignIn;
+import io.pharos.console.auth.UserRole;
 import io.pharos.protocol.auth.Credential;
 import io.pharos.protocol.frame.Quoted;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves each request from the {@link Routes} of its user. A read requires a viewer. A change requires an operator and is audited. */
+/** Serves each request from the {@link ApiRoutes} of its user. A read requires a viewer. A change requires an operator and is audited. */
 public final class Router {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
@@ -39,10 +39,10 @@ public final class Router {
     private final Semaphore largeBodies = new Semaphore(4);
 
     private final RoutesConfig config;
-    private final Sessions sessions;
+    private final Logins sessions;
     private final SignIn signIn;
 
-    public Router(RoutesConfig config, Sessions sessions, SignIn signIn) {
+    public Router(RoutesConfig config, Logins sessions, SignIn signIn) {
         this.signIn = signIn;
         this.config = config;
         this.sessions = sessions;
@@ -51,16 +51,16 @@ public final class Router {
     }
 
     /** {@code shared} uses the console's own credential. The routes of a user of the cluster have the same paths. */
-    public void serve(Routes shared, Function<Credential, Routes> ofClusterUser) {
-        Function<User, Routes> tables =
+    public void serve(ApiRoutes shared, Function<Credential, ApiRoutes> ofClusterUser) {
+        Function<User, ApiRoutes> tables =
                 user -> user.credential() == null ? shared : ofClusterUser.apply(user.credential());
         shared.reads.keySet().forEach(route -> read(route, tables));
         shared.changes.keySet().forEach(route -> change(route, tables));
     }
 
-    private void read(Routes.Route route, Function<User, Routes> tables) {
+    private void read(ApiRoutes.Route route, Function<User, ApiRoutes> tables) {
         config.addHttpHandler(route.method(), route.path(), context -> {
-            Routes routes = tables.apply(user(context));
+            ApiRoutes routes = tables.apply(user(context));
             Input input = route.method().equals(HandlerType.GET) ? Input.ofQuery(context) : body(context);
             respond(
                     context,
@@ -70,14 +70,14 @@ public final class Router {
         });
     }
 
-    private void change(Routes.Route route, Function<User, Routes> tables) {
+    private void change(ApiRoutes.Route route, Function<User, ApiRoutes> tables) {
         config.addHttpHandler(route.method(), route.path(), context -> {
             User user = user(context);
-            Routes routes = tables.apply(user);
+            ApiRoutes routes = tables.apply(user);
             Input input = null;
             try {
                 input = body(context);
-                if (user.role() != Role.OPERATOR) {
+                if (user.role() != UserRole.OPERATOR) {
                     throw new ApiException(403, null, "a viewer cannot make changes; log in as an operator");
                 }
                 List<String> warnings = new ArrayList<>();
@@ -98,7 +98,7 @@ public final class Router {
         return ApiException.requireSuccess(AdminClient.collectingWarnings(warnings, () -> handler.apply(input)), null);
     }
 
-    private static Object withMissing(Routes routes, Object body) {
+    private static Object withMissing(ApiRoutes routes, Object body) {
         if (body instanceof Map<?, ?> fields && fields.get("failures") instanceof List<?> failures) {
             Map<Object, Object> all = new LinkedHashMap<>(fields);
             all.put(

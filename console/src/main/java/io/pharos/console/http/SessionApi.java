@@ -6,7 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Cookie;
 import io.javalin.http.HandlerType;
 import io.javalin.http.SameSite;
-import io.pharos.console.auth.Sessions;
+import io.pharos.console.auth.Logins;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class SessionApi {
     private static final String PATH = "/api/session";
 
-    private final Sessions sessions;
+    private final Logins sessions;
     private final String cookiePath;
 
-    public SessionApi(Sessions sessions, PathPrefix prefix) {
+    public SessionApi(Logins sessions, PathPrefix prefix) {
         cookiePath = prefix.path() + "/api";
         this.sessions = sessions;
     }
@@ -38,7 +38,7 @@ public final class SessionApi {
         router.open(HandlerType.DELETE, PATH, this::logout);
     }
 
-    private static Object describe(Sessions.User user, boolean isProxied) {
+    private static Object describe(Logins.User user, boolean isProxied) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("name", user.name());
         fields.put("role", user.role());
@@ -57,16 +57,16 @@ public final class SessionApi {
         Optional<String> token;
         try {
             token = sessions.login(input.required("name"), input.required("password"), context.ip());
-        } catch (Sessions.ThrottledException throttled) {
+        } catch (Logins.ThrottledException throttled) {
             throw new ApiException(429, null, "too many login attempts; try again in a minute");
         }
-        Optional<Sessions.User> user = token.flatMap(sessions::user);
+        Optional<Logins.User> user = token.flatMap(sessions::user);
         if (user.isEmpty()) {
             Audit.log(context, null, input, 401, "login failed");
             throw new ApiException(401, "password", "wrong user name or password");
         }
         Audit.log(context, user.get().name(), input, 200, "logged in");
-        setCookie(context, token.orElseThrow(), (int) Sessions.LIFETIME.toSeconds());
+        setCookie(context, token.orElseThrow(), (int) Logins.LIFETIME.toSeconds());
         return describe(user.get(), false);
     }
 

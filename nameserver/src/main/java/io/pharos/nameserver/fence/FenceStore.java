@@ -4,8 +4,8 @@ import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
 import io.pharos.nameserver.route.Fences;
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.Stamp;
 import io.pharos.protocol.frame.RequestFailed;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * A failed write changes nothing. The size is limited by {@link #MAX_DECISIONS} and {@link #MAX_BYTES}.
  */
 public final class FenceStore {
-    /** The maximum number of decisions, including those lifted or expired within {@link Decisions#MEMORY}. */
+    /** The maximum number of decisions, including those lifted or expired within {@link FenceDecisions#MEMORY}. */
     public static final int MAX_DECISIONS = 5_000;
 
     /** The maximum size of the encoded decisions. It is below the smallest default frame limit of a peer. */
@@ -44,13 +44,13 @@ public final class FenceStore {
     private final FenceClock stamps;
 
     /** Replaced under {@link #writing}. */
-    private volatile Decisions decisions;
+    private volatile FenceDecisions decisions;
 
     private Consumer<Fences> listener = fences -> {};
     private Fences lastNotified = Fences.NONE;
 
     private FenceStore(
-            GenerationalFile file, Clock clock, String node, Decisions decisions, List<String> corruptFiles) {
+            GenerationalFile file, Clock clock, String node, FenceDecisions decisions, List<String> corruptFiles) {
         this.file = file;
         this.clock = clock;
         this.decisions = decisions;
@@ -72,10 +72,10 @@ public final class FenceStore {
         for (String problem : loaded.problems()) {
             LOG.error("fence file corrupt problem=[{}] used=[{}]", problem, source);
         }
-        Decisions decisions = Decisions.NONE;
+        FenceDecisions decisions = FenceDecisions.NONE;
         if (loaded.content().isPresent()) {
             try {
-                decisions = Decisions.of(
+                decisions = FenceDecisions.of(
                         DecisionList.decode(ByteBuffer.wrap(loaded.content().get()))
                                 .decisions());
             } catch (RequestFailed unreadable) {
@@ -119,23 +119,23 @@ public final class FenceStore {
     }
 
     /** Returns the latest decision for a key, or null if none is retained. */
-    public @Nullable Decision get(FenceKey key) {
+    public @Nullable FenceDecision get(FenceKey key) {
         return decisions.get(key);
     }
 
     /** Whether the fence with this key is active. */
     public boolean holds(FenceKey key) {
-        Decision decision = decisions.get(key);
+        FenceDecision decision = decisions.get(key);
         return decision != null && decision.holdsAt(clock.wallMillis());
     }
 
     /** The active fences, in key order. */
-    public List<Decision> inForce() {
+    public List<FenceDecision> inForce() {
         return decisions.inForce(clock.wallMillis());
     }
 
     /** All retained decisions in key order, including lifted and expired fences. */
-    public List<Decision> all() {
+    public List<FenceDecision> all() {
         return decisions.all();
     }
 
@@ -152,17 +152,17 @@ public final class FenceStore {
     /**
      * Stops writes.
      *
-     * @param reason must pass {@link Decision#textProblem}
-     * @param expiresAtMillis see {@link Decision#expiresAtMillis()}
+     * @param reason must pass {@link FenceDecision#textProblem}
+     * @param expiresAtMillis see {@link FenceDecision#expiresAtMillis()}
      * @return the new, active decision
      * @throws FenceStoreFull if there are too many decisions; nothing is changed
      * @throws IOException if the write fails; nothing is changed, and the message names the file and the reason
      */
-    public Decision stop(FenceKey key, Decision.By by, String reason, @Nullable Long expiresAtMillis)
+    public FenceDecision stop(FenceKey key, FenceDecision.By by, String reason, @Nullable Long expiresAtMillis)
             throws IOException {
         synchronized (writing) {
-            Decision decision =
-                    new Decision(key, nextStamp(key), true, clock.wallMillis(), by, reason, expiresAtMillis);
+            FenceDecision decision =
+                    new FenceDecision(key, nextStamp(key), true, clock.wallMillis(), by, reason, expiresAtMillis);
             replace(List.of(decision));
             return decision;
         }
@@ -175,11 +175,11 @@ public final class FenceStore {
      * @return the decisions, in the order of the keys
      * @throws IOException if the write fails; nothing is changed, and the message names the file and the reason
      */
-    public List<Decision> allow(Collection<FenceKey> keys, Decision.By by, String reason) throws IOException {
+    public List<FenceDecision> allow(Collection<FenceKey> keys, FenceDecision.By by, String reason) throws IOException {
         synchronized (writing) {
-            List<Decision> lifted = new ArrayList<>();
+            List<FenceDecision> lifted = new ArrayList<>();
             for (FenceKey key : keys) {
-                lifted.add(new Decision(key, nextStamp(key), false, clock.wallMillis(), by, reason, null));
+                lifted.add(new FenceDecision(key, nextStamp(key), false, clock.wallMillis(), by, reason, null));
             }
             replace(lifted);
             return lifted;
@@ -193,9 +193,9 @@ public final class FenceStore {
      * @throws FenceStoreFull if there would be too many decisions; nothing is changed
      * @throws IOException if the write fails; nothing is changed, and the message names the file and the reason
      */
-    public List<Decision> merge(List<Decision> others) throws IOException {
+    public List<FenceDecision> merge(List<FenceDecision> others) throws IOException {
         synchronized (writing) {
-            Decisions before = decisions;
+            FenceDecisions before = decisions;
             replace(others);
             return others.stream()
                     .filter(other -> other.equals(decisions.get(other.key())) && !other.equals(before.get(other.key())))
@@ -212,12 +212,12 @@ public final class FenceStore {
     }
 
     private Stamp nextStamp(FenceKey key) {
-        Decision before = decisions.get(key);
+        FenceDecision before = decisions.get(key);
         return stamps.next(clock.wallMillis(), before == null ? null : before.stamp());
     }
 
-    private void replace(List<Decision> updates) throws IOException {
-        Decisions next = decisions.merge(updates).forget(clock.wallMillis());
+    private void replace(List<FenceDecision> updates) throws IOException {
+        FenceDecisions next = decisions.merge(updates).forget(clock.wallMillis());
         if (!next.equals(decisions)) {
             byte[] bytes = new DecisionList(clock.wallMillis(), next.all()).encode();
             if (next.size() > decisions.size() && (next.size() > MAX_DECISIONS || bytes.length > MAX_BYTES)) {
@@ -230,7 +230,7 @@ public final class FenceStore {
     }
 
     private void notifyListener() {
-        Fences now = Fences.of(inForce().stream().map(Decision::key).toList());
+        Fences now = Fences.of(inForce().stream().map(FenceDecision::key).toList());
         if (!now.equals(lastNotified)) {
             lastNotified = now;
             listener.accept(now);

@@ -8,7 +8,7 @@ public final class FenceStoreFull extends IOException {
 
     FenceStoreFull(int decisions, int bytes) {
         super("there would be " + decisions + " fences in " + bytes + " bytes, those lifted within "
-                + Decisions.MEMORY.toDays() + " days included; at most " + FenceStore.MAX_DECISIONS + " in "
+                + FenceDecisions.MEMORY.toDays() + " days included; at most " + FenceStore.MAX_DECISIONS + " in "
                 + FenceStore.MAX_BYTES + " bytes are allowed; fence brokers or topics everywhere instead of topics on"
                 + " brokers");
     }

@@ -2,8 +2,8 @@ package io.pharos.nameserver.fence;
 
 import io.pharos.nameserver.route.Group;
 import io.pharos.nameserver.route.Routes;
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.SetFence;
@@ -53,10 +53,10 @@ public final class Fencing {
      *
      * @return number of the broker's topics
      */
-    public CompletionStage<Integer> stopWrites(String brokerName, Decision.By by) {
+    public CompletionStage<Integer> stopWrites(String brokerName, FenceDecision.By by) {
         String operation = "stop-write";
         FenceKey key = FenceKey.broker(registered(operation, brokerName).cluster(), brokerName);
-        Decision current = store.get(key);
+        FenceDecision current = store.get(key);
         if (!store.holds(key) || (current != null && current.expiresAtMillis() != null)) {
             stop(operation, key, by, "", null);
         }
@@ -68,7 +68,7 @@ public final class Fencing {
      *
      * @return number of the broker's topics
      */
-    public CompletionStage<Integer> allowWrites(String brokerName, Decision.By by) {
+    public CompletionStage<Integer> allowWrites(String brokerName, FenceDecision.By by) {
         String operation = "lifting a stop-write";
         List<FenceKey> keys = activeKeys("", "", brokerName);
         if (!keys.isEmpty()) {
@@ -80,7 +80,7 @@ public final class Fencing {
     }
 
     /** Sets a fence, also for a member that is down, and replaces any decision for its key. See {@link SetFence} for the result. */
-    public CompletionStage<Integer> set(SetFence request, Decision.By by) {
+    public CompletionStage<Integer> set(SetFence request, FenceDecision.By by) {
         String operation = "SET_FENCE";
         String topic = orEmpty(request.topic());
         String brokerName = orEmpty(request.brokerName());
@@ -116,7 +116,7 @@ public final class Fencing {
     }
 
     /** Lifts one fence; see {@link SetFence} for the result. */
-    public CompletionStage<Integer> lift(LiftFence request, Decision.By by) {
+    public CompletionStage<Integer> lift(LiftFence request, FenceDecision.By by) {
         String operation = "LIFT_FENCE";
         String topic = orEmpty(request.topic());
         String brokerName = orEmpty(request.brokerName());
@@ -141,8 +141,8 @@ public final class Fencing {
         return new DecisionList(store.nowMillis(), store.inForce());
     }
 
-    private void stop(String operation, FenceKey key, Decision.By by, String reason, @Nullable Long expiresAtMillis) {
-        Decision before = store.get(key);
+    private void stop(String operation, FenceKey key, FenceDecision.By by, String reason, @Nullable Long expiresAtMillis) {
+        FenceDecision before = store.get(key);
         try {
             audit(before, store.stop(key, by, reason, expiresAtMillis));
         } catch (IOException failure) {
@@ -150,11 +150,11 @@ public final class Fencing {
         }
     }
 
-    private void allow(String operation, List<FenceKey> keys, Decision.By by, String reason) {
-        List<@Nullable Decision> before =
-                keys.stream().<@Nullable Decision>map(store::get).toList();
+    private void allow(String operation, List<FenceKey> keys, FenceDecision.By by, String reason) {
+        List<@Nullable FenceDecision> before =
+                keys.stream().<@Nullable FenceDecision>map(store::get).toList();
         try {
-            List<Decision> lifted = store.allow(keys, by, reason);
+            List<FenceDecision> lifted = store.allow(keys, by, reason);
             for (int i = 0; i < lifted.size(); i++) {
                 audit(before.get(i), lifted.get(i));
             }
@@ -166,7 +166,7 @@ public final class Fencing {
     /** Returns the keys of matching active fences. With a broker name, an empty cluster matches any cluster. */
     private List<FenceKey> activeKeys(String topic, String cluster, String brokerName) {
         return store.inForce().stream()
-                .map(Decision::key)
+                .map(FenceDecision::key)
                 .filter(key -> key.topic().equals(topic)
                         && key.brokerName().equals(brokerName)
                         && (cluster.isEmpty() || key.cluster().equals(cluster)))
@@ -199,13 +199,13 @@ public final class Fencing {
     }
 
     private static void checkText(String operation, String reason) {
-        String problem = Decision.textProblem("reason", reason, Decision.MAX_REASON);
+        String problem = FenceDecision.textProblem("reason", reason, FenceDecision.MAX_REASON);
         if (problem != null) {
             throw refused(operation, problem);
         }
     }
 
-    private static void audit(@Nullable Decision before, Decision after) {
+    private static void audit(@Nullable FenceDecision before, FenceDecision after) {
         Audit.changed(
                 "fence changed",
                 after.key().shown(),

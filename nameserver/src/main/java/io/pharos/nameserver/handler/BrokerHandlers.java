@@ -1,6 +1,6 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.nameserver.access.Ownership;
+import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.kv.PublishedSlots;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Routes;
@@ -28,10 +28,10 @@ import java.util.concurrent.Executor;
 /** Handles broker and topic requests other than broker registration. */
 final class BrokerHandlers {
     private final Routes routes;
-    private final Ownership owners;
+    private final BrokerNameOwners owners;
     private final PublishedSlots slots;
 
-    BrokerHandlers(Routes routes, Ownership owners, PublishedSlots slots) {
+    BrokerHandlers(Routes routes, BrokerNameOwners owners, PublishedSlots slots) {
         this.slots = slots;
 
         this.routes = routes;

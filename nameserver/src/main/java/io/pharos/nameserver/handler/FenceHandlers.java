@@ -1,7 +1,7 @@
 package io.pharos.nameserver.handler;
 
 import io.pharos.nameserver.fence.Fencing;
-import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.SetFence;
 import io.pharos.protocol.frame.ExtFields;
@@ -17,10 +17,10 @@ import java.util.concurrent.CompletionStage;
 /** Handles requests that stop and allow writes. Blocks on disk I/O. */
 final class FenceHandlers {
     private final Fencing fencing;
-    private final Health health;
+    private final SelfReport health;
     private final String run = UUID.randomUUID().toString();
 
-    FenceHandlers(Fencing fencing, Health health) {
+    FenceHandlers(Fencing fencing, SelfReport health) {
         this.health = health;
         this.fencing = fencing;
     }
@@ -58,8 +58,8 @@ final class FenceHandlers {
         return Reply.ok(new SetFence.Answer(count).toExt());
     }
 
-    private static Decision.By by(Exchange exchange) {
+    private static FenceDecision.By by(Exchange exchange) {
         Who caller = Who.of(exchange);
-        return new Decision.By(caller.peer(), caller.credential());
+        return new FenceDecision.By(caller.peer(), caller.credential());
     }
 }

@@ -3,14 +3,14 @@ package io.pharos.nameserver.handler;
 import static io.pharos.remoting.Handler.answering;
 
 import io.pharos.base.Clock;
-import io.pharos.nameserver.access.Ownership;
+import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.kv.PublishedSlots;
 import io.pharos.nameserver.network.AddressAliases;
 import io.pharos.nameserver.network.NetworkSettings;
-import io.pharos.nameserver.peer.Fellows;
+import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.nameserver.roster.RosterService;
 import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.nameserver.route.ExplanationSources;
@@ -77,7 +77,7 @@ public final class NameServerRequestTable {
      *
      * @param watch notifies clients of route changes
      * @param fencing stops and allows writes to the routes
-     * @param fellows the peer name servers
+     * @param peers the peer name servers
      * @param explaining additional data for route explanations
      * @param owners the owners of broker names
      */
@@ -87,9 +87,9 @@ public final class NameServerRequestTable {
             ConfigStore<LiveSettings> config,
             RouteWatch watch,
             Fencing fencing,
-            Fellows fellows,
+            PeerNameServers peers,
             ExplanationSources explaining,
-            Ownership owners) {}
+            BrokerNameOwners owners) {}
 
     /**
      * The bounded executors for blocking or slow handlers.
@@ -138,8 +138,8 @@ public final class NameServerRequestTable {
             OperatorCheck check) {
         RosterService membership = new RosterService(
                 RosterStore.inMemory(Clock.system()), subjects.routes(), Clock.system(), (name, next) -> {});
-        Internals internals = new Internals(
-                new Health(lacksQuorum, List::of, Map::of),
+        HandlerParts internals = new HandlerParts(
+                new SelfReport(lacksQuorum, List::of, Map::of),
                 check,
                 membership,
                 new AddressAliases(NetworkSettings.NONE, subjects.kv()),
@@ -154,8 +154,8 @@ public final class NameServerRequestTable {
             RegistrationObserver registrations,
             Function<RequestSpec<?>, @Nullable Gate> gates,
             LogLimiter logLimiter,
-            Internals internals) {
-        Health health = internals.health();
+            HandlerParts internals) {
+        SelfReport health = internals.health();
         RosterService membership = internals.membership();
         Routes routes = subjects.routes();
         KvStore kv = subjects.kv();
@@ -166,7 +166,7 @@ public final class NameServerRequestTable {
         KvHandlers store = new KvHandlers(kv, logLimiter);
         ConfigHandlers settings = new ConfigHandlers(config);
         FenceHandlers fences = new FenceHandlers(subjects.fencing(), health);
-        PeerHandlers peers = new PeerHandlers(subjects.fellows());
+        PeerHandlers peers = new PeerHandlers(subjects.peers());
         ExplainHandler explain = new ExplainHandler(routes, subjects.explaining());
         WatchHandlers watches = new WatchHandlers(subjects.watch(), health.lacksQuorum(), internals.aliases());
         return new Changes(internals.operators(), admin, new NoteTargets(kv, membership))

@@ -1,15 +1,15 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.nameserver.peer.Fellows;
+import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.protocol.extension.GetDecisions;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.remoting.Exchange;
 
 /** Handles requests from and about peer name servers. */
 final class PeerHandlers {
-    private final Fellows peers;
+    private final PeerNameServers peers;
 
-    PeerHandlers(Fellows peers) {
+    PeerHandlers(PeerNameServers peers) {
         this.peers = peers;
     }
 

@@ -1,6 +1,6 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.nameserver.access.Ownership;
+import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
@@ -10,8 +10,8 @@ import io.pharos.nameserver.roster.Applicant;
 import io.pharos.nameserver.roster.RosterService;
 import io.pharos.nameserver.roster.StoreClaimRefused;
 import io.pharos.nameserver.route.BrokerIdentity;
+import io.pharos.nameserver.route.EventSource;
 import io.pharos.nameserver.route.Group;
-import io.pharos.nameserver.route.Origin;
 import io.pharos.nameserver.route.RegistrationHeader;
 import io.pharos.nameserver.route.RegistrationResult;
 import io.pharos.nameserver.route.Routes;
@@ -51,7 +51,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
     private final Routes routes;
     private final KvStore kv;
     private final ConfigStore<LiveSettings> config;
-    private final Ownership owners;
+    private final BrokerNameOwners owners;
     private final Fencing fencing;
     private final LongFunction<Executor> decoding;
     private final RegistrationObserver observer;
@@ -62,7 +62,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             NameServerRequestTable.Subjects subjects,
             LongFunction<Executor> decoding,
             RegistrationObserver observer,
-            Internals internals) {
+            HandlerParts internals) {
         membership = internals.membership();
         aliases = internals.aliases();
         routes = subjects.routes();
@@ -102,7 +102,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         try {
             RegistrationDecoder.Decoded decoded =
                     decode(request, exchange.command().version(), header.identity());
-            Origin origin = new Origin(connection, exchange.connection()::isOpen);
+            EventSource origin = new EventSource(connection, exchange.connection()::isOpen);
             Registration content = decoded.registration();
             long epoch = content.dataVersion().stateVersion();
             Applicant applicant = new Applicant(

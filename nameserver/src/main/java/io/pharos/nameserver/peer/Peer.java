@@ -3,9 +3,9 @@ package io.pharos.nameserver.peer;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.protocol.auth.Signatures;
-import io.pharos.protocol.extension.Decision;
-import io.pharos.protocol.extension.FellowNews;
-import io.pharos.protocol.extension.FellowReport;
+import io.pharos.protocol.extension.FenceDecision;
+import io.pharos.protocol.extension.PeerNews;
+import io.pharos.protocol.extension.PeerReport;
 import io.pharos.protocol.extension.SeenBroker;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
@@ -88,10 +88,10 @@ final class Peer {
         return learned.get();
     }
 
-    FellowReport.Entry entry(long nowNanos) {
+    PeerReport.Entry entry(long nowNanos) {
         Long lastResponse = lastResponseNanos;
         Divergence current = divergence;
-        return new FellowReport.Entry(
+        return new PeerReport.Entry(
                 address,
                 state.word(),
                 lastResponse == null
@@ -159,14 +159,14 @@ final class Peer {
             AbsentGroupExchange absentGroups,
             long nowNanos) {
         try {
-            FellowNews peerState = FellowNews.decode(response.body());
+            PeerNews peerState = PeerNews.decode(response.body());
             if (peerState.node().equals(store.node())) {
                 backoffUntilNanos = nowNanos + BACKOFF.toNanos();
                 setState(PeerState.ITSELF, "");
                 return;
             }
             compareClocks(peerState.nowMillis() - store.nowMillis());
-            List<Decision> fresh = store.merge(peerState.decisions());
+            List<FenceDecision> fresh = store.merge(peerState.decisions());
             learned.addAndGet(fresh.size());
             logLearned(fresh);
             String groups = response.ext().get(BrokerRoster.PEER_FIELD);
@@ -187,8 +187,8 @@ final class Peer {
         }
     }
 
-    private void logLearned(List<Decision> fresh) {
-        for (Decision decision : fresh.subList(0, Math.min(fresh.size(), MAX_LINES))) {
+    private void logLearned(List<FenceDecision> fresh) {
+        for (FenceDecision decision : fresh.subList(0, Math.min(fresh.size(), MAX_LINES))) {
             LOG.info(
                     "fence learned fellow=[{}] what=[{}] after=[{}]",
                     address,

@@ -16,7 +16,7 @@ public final class DuplicateBrokers {
     /** Brokers register every 30 s, and Apache RocketMQ's at least every 60 s. */
     private static final long MEMORY_NANOS = Duration.ofMinutes(2).toNanos();
 
-    private static final int MAX_TRACKED = Membership.MAX_GROUPS * 4;
+    private static final int MAX_TRACKED = RosterState.MAX_GROUPS * 4;
 
     private final Clock clock;
     private final Map<String, Map<Long, Slot>> groups = new HashMap<>();
@@ -47,7 +47,7 @@ public final class DuplicateBrokers {
         Slot before = slots.get(id);
         long now = clock.monotonicNanos();
         if (before == null) {
-            if (id >= 0 && slots.size() < Membership.MAX_REPLICAS) {
+            if (id >= 0 && slots.size() < RosterState.MAX_REPLICAS) {
                 slots.put(id, new Slot(holder, null, false, now));
             }
         } else if (!before.holder.equals(holder)) {

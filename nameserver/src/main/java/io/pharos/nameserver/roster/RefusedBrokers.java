@@ -1,8 +1,8 @@
 package io.pharos.nameserver.roster;
 
 import io.pharos.base.Clock;
-import io.pharos.nameserver.roster.Membership.Reason;
-import io.pharos.nameserver.roster.Membership.Refusal;
+import io.pharos.nameserver.roster.RosterState.Reason;
+import io.pharos.nameserver.roster.RosterState.Refusal;
 import io.pharos.protocol.internal.roster.BrokerRoster.Clone;
 import io.pharos.protocol.internal.roster.RefusedBroker;
 import io.pharos.remoting.Connection;
@@ -45,7 +45,7 @@ final class RefusedBrokers {
 
     /** Records the refusal of a copy, with the connections of its running original, or that of a group that needs an undrain. */
     synchronized void add(Applicant applicant, Refusal refusal, Connection connection, List<Connection> original) {
-        boolean fits = current().count() < Membership.MAX_GROUPS;
+        boolean fits = current().count() < RosterState.MAX_GROUPS;
         Attempt earlier = attempts.remove(applicant.address());
         Map<Connection, Long> originals = new HashMap<>(earlier == null ? Map.of() : earlier.originals);
         original.forEach(each -> originals.putIfAbsent(each, each.heardNanos()));

@@ -3,7 +3,7 @@ package io.pharos.nameserver.roster;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.route.BrokerIdentity;
 import io.pharos.nameserver.route.Group;
-import io.pharos.nameserver.route.Member;
+import io.pharos.nameserver.route.RouteMember;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the {@link Membership} to the routes, to registrations and to operators' requests. Thread-safe. */
+/** Connects the {@link RosterState} to the routes, to registrations and to operators' requests. Thread-safe. */
 public final class RosterService {
     private static final Logger LOG = LoggerFactory.getLogger(RosterService.class);
     private static final long ANY_CONNECTION = Long.MAX_VALUE;
@@ -104,12 +104,12 @@ public final class RosterService {
             LOG.warn(
                     "roster is full, remove the groups that are gone broker=[{}] limit=[{}]",
                     Quoted.bounded(applicant.name()),
-                    Membership.MAX_GROUPS);
+                    RosterState.MAX_GROUPS);
         }
         refused.remove(applicant.address());
         if (applicant.claim().id() != null && !connection.equals(connections.get(applicant.address()))) {
             connections.values().removeIf(other -> !other.isOpen());
-            if (connections.size() < Membership.MAX_GROUPS * Membership.MAX_REPLICAS) {
+            if (connections.size() < RosterState.MAX_GROUPS * RosterState.MAX_REPLICAS) {
                 connections.put(applicant.address(), connection);
             }
         }
@@ -121,8 +121,8 @@ public final class RosterService {
     private synchronized void admit(Applicant candidate, Connection connection, Consumer<String> requireOwner) {
         Applicant applicant = refused.hasLiveOriginal(candidate.address()) ? candidate.asCopy() : candidate;
         Function<String, List<String>> rivals = name -> rivalsOf(applicant, connection, name);
-        Membership before = roster.current();
-        Membership.Admission decision = before.admit(applicant, rivals, clock.wallMillis());
+        RosterState before = roster.current();
+        RosterState.Admission decision = before.admit(applicant, rivals, clock.wallMillis());
         String displaced = decision.displaced();
         if (displaced != null) {
             requireOwner.accept(displaced);
@@ -136,12 +136,12 @@ public final class RosterService {
             Optional.ofNullable(displaced).ifPresent(name -> release(name, applicant, decision.isRename()));
             routes.rosterChanged().toCompletableFuture().join();
         }
-        Membership.Refusal refusal = decision.refusal();
+        RosterState.Refusal refusal = decision.refusal();
         if (refusal == null) {
             return;
         }
-        if (refusal.reason() != Membership.Reason.FORMER_STORE && Names.addressProblem(applicant.address()) == null) {
-            List<Connection> original = refusal.reason() == Membership.Reason.POSSIBLE_COPY
+        if (refusal.reason() != RosterState.Reason.FORMER_STORE && Names.addressProblem(applicant.address()) == null) {
+            List<Connection> original = refusal.reason() == RosterState.Reason.POSSIBLE_COPY
                     ? rivals.apply(refusal.group()).stream()
                             .map(connections::get)
                             .filter(Objects::nonNull)
@@ -163,7 +163,7 @@ public final class RosterService {
         return Stream.ofNullable(routes.group(name))
                 .flatMap(group -> group.members().stream())
                 .filter(member -> !member.restored())
-                .map(Member::address)
+                .map(RouteMember::address)
                 .filter(other ->
                         !other.equals(applicant.address()) && !(isOwn && connection.equals(connections.get(other))))
                 .toList();
@@ -196,14 +196,14 @@ public final class RosterService {
         }
         StoreClaim claim = StoreClaim.from(fields);
         RemovedGroups told = RemovedGroups.parse(fields.get(RemovedGroups.FIELD));
-        Membership before = roster.update(known -> known.progressed(broker, claim, clock.wallMillis())
+        RosterState before = roster.update(known -> known.progressed(broker, claim, clock.wallMillis())
                 .learn(
                         told,
                         group -> group.cluster().equals(broker.cluster())
                                 && routes.group(group.name()) == null
                                 && isOwner.test(group.name())));
         recall(broker, fields.get(BrokerRoster.FORGOTTEN_FIELD), isOwner);
-        Membership now = roster.current();
+        RosterState now = roster.current();
         for (RemovedGroups.Removal removal : told.removals()) {
             if (before.isIn(removal.name(), RosterEntry.State.MEMBER)
                     && now.isIn(removal.name(), RosterEntry.State.RETIRED)) {
@@ -233,7 +233,7 @@ public final class RosterService {
         if (groups.isEmpty()) {
             return;
         }
-        Membership before = roster.update(known -> known.recall(groups, clock.wallMillis()));
+        RosterState before = roster.update(known -> known.recall(groups, clock.wallMillis()));
         for (RosterEntry group : groups) {
             if (before.find(group.name()).isEmpty()
                     && roster.current().find(group.name()).isPresent()) {
@@ -269,7 +269,7 @@ public final class RosterService {
                         .isPresent();
     }
 
-    /** See {@link Membership#undoneProgress}. Call it before the registration records the run. */
+    /** See {@link RosterState#undoneProgress}. Call it before the registration records the run. */
     public long undoneProgress(Applicant applicant) {
         return roster.current().undoneProgress(applicant);
     }

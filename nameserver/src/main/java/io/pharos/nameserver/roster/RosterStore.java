@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds and stores the {@link Membership} of this name server. Thread-safe; only {@link #save} blocks. */
+/** Holds and stores the {@link RosterState} of this name server. Thread-safe; only {@link #save} blocks. */
 public final class RosterStore {
     public static final String FILE = "brokers.json";
 
@@ -26,8 +26,8 @@ public final class RosterStore {
     private final @Nullable GenerationalFile file;
     private final Clock clock;
     private final Object saving = new Object();
-    private volatile Membership current = Membership.EMPTY;
-    private Membership saved = Membership.EMPTY;
+    private volatile RosterState current = RosterState.EMPTY;
+    private RosterState saved = RosterState.EMPTY;
     private int corruptFiles;
 
     private RosterStore(@Nullable GenerationalFile file, Clock clock) {
@@ -65,7 +65,7 @@ public final class RosterStore {
         return corruptFiles;
     }
 
-    public Membership current() {
+    public RosterState current() {
         return current;
     }
 
@@ -74,8 +74,8 @@ public final class RosterStore {
     }
 
     /** Applies a transition, and returns the state before it. */
-    public synchronized Membership update(UnaryOperator<Membership> transition) {
-        Membership before = current;
+    public synchronized RosterState update(UnaryOperator<RosterState> transition) {
+        RosterState before = current;
         current = transition.apply(before);
         return before;
     }
@@ -88,7 +88,7 @@ public final class RosterStore {
     /** Writes the roster if it has changed. */
     public void save() throws IOException {
         synchronized (saving) {
-            Membership now = current;
+            RosterState now = current;
             if (file != null && !now.equals(saved)) {
                 file.write(new BrokerRoster(now.all().toList(), List.of()).encode());
             }

@@ -1,7 +1,7 @@
 package io.pharos.nameserver.roster;
 
-import io.pharos.nameserver.roster.Membership.Reason;
-import io.pharos.nameserver.roster.Membership.Refusal;
+import io.pharos.nameserver.roster.RosterState.Reason;
+import io.pharos.nameserver.roster.RosterState.Refusal;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Quoted;

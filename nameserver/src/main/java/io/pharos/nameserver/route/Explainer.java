@@ -1,8 +1,8 @@
 package io.pharos.nameserver.route;
 
 import io.pharos.base.Clock;
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.ExplainRoute;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.extension.RouteExplanation.Outcome;
@@ -172,8 +172,8 @@ final class Explainer {
                 + Quoted.bounded(String.valueOf(decision.zone())) + "], which was asked for";
     }
 
-    private List<Decision> fences(String topic, Group group, Set<WriteStop> stops) {
-        List<Decision> fences = new ArrayList<>();
+    private List<FenceDecision> fences(String topic, Group group, Set<WriteStop> stops) {
+        List<FenceDecision> fences = new ArrayList<>();
         for (WriteStop stop : stops) {
             FenceKey key = switch (stop) {
                 case BROKER_FENCE -> FenceKey.broker(group.cluster(), group.name());
@@ -181,7 +181,7 @@ final class Explainer {
                 case TOPIC_ON_BROKER_FENCE -> new FenceKey(topic, group.cluster(), group.name());
                 case SUSPECT, NO_MASTER -> null;
             };
-            Decision decision = key == null ? null : sources.fence(key);
+            FenceDecision decision = key == null ? null : sources.fence(key);
             if (decision != null) {
                 fences.add(decision);
             }
@@ -189,7 +189,7 @@ final class Explainer {
         return fences;
     }
 
-    private RouteExplanation.Member member(Group group, Member member, long now) {
+    private RouteExplanation.Member member(Group group, RouteMember member, long now) {
         LiveBroker broker = live.find(group.cluster(), member.address());
         if (broker == null) {
             return new RouteExplanation.Member(member.id(), member.address(), "gone", null, null, null, null);

@@ -1,6 +1,6 @@
 package io.pharos.nameserver.route;
 
-import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ public interface ExplanationSources {
 
     /** Returns the active fence with this key, or null if there is none. */
     @Nullable
-    Decision fence(FenceKey key);
+    FenceDecision fence(FenceKey key);
 
     /** Returns the remote address of a connection, or null if it is closed. */
     @Nullable

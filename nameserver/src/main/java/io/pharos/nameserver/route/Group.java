@@ -15,7 +15,7 @@ public final class Group {
     private static final long FILTER_BYTES = 60;
 
     private final BrokerData data;
-    private final List<Member> members;
+    private final List<RouteMember> members;
     private final boolean fenced;
     private final boolean suspect;
     private final boolean hasFilterServers;
@@ -28,15 +28,15 @@ public final class Group {
      * @param fenced whether an operator stopped writes to it
      * @param suspect whether its master is unresponsive
      */
-    Group(String cluster, String name, List<Member> members, boolean fenced, boolean suspect) {
-        List<Member> sorted = new ArrayList<>(members);
-        sorted.sort(Comparator.comparingLong(Member::id));
+    Group(String cluster, String name, List<RouteMember> members, boolean fenced, boolean suspect) {
+        List<RouteMember> sorted = new ArrayList<>(members);
+        sorted.sort(Comparator.comparingLong(RouteMember::id));
         this.members = List.copyOf(sorted);
         SortedMap<Long, String> addresses = new TreeMap<>();
-        for (Member member : sorted) {
+        for (RouteMember member : sorted) {
             addresses.put(member.id(), member.address());
         }
-        Member leading = leading(this.members);
+        RouteMember leading = leading(this.members);
         this.data = new BrokerData(
                 cluster,
                 name,
@@ -52,7 +52,7 @@ public final class Group {
     /** The estimated heap usage of its members and their state, in bytes. */
     long bytes() {
         long bytes = 0;
-        for (Member member : members) {
+        for (RouteMember member : members) {
             bytes += MEMBER_BYTES;
             for (String filter : member.filterServers()) {
                 bytes += FILTER_BYTES + filter.length();
@@ -70,7 +70,7 @@ public final class Group {
     }
 
     /** Members by ascending id. */
-    public List<Member> members() {
+    public List<RouteMember> members() {
         return members;
     }
 
@@ -91,7 +91,7 @@ public final class Group {
 
     /** Whether none of its members has registered since the start. */
     public boolean restored() {
-        return members.stream().allMatch(Member::restored);
+        return members.stream().allMatch(RouteMember::restored);
     }
 
     boolean hasMaster() {
@@ -104,8 +104,8 @@ public final class Group {
     }
 
     @Nullable
-    Member withId(long id) {
-        for (Member member : members) {
+    RouteMember withId(long id) {
+        for (RouteMember member : members) {
             if (member.id() == id) {
                 return member;
             }
@@ -115,13 +115,13 @@ public final class Group {
 
     /** The member with the smallest id; ids below 0, which stand for "no role yet", don't count. */
     @Nullable
-    Member first() {
-        Member leading = leading(members);
+    RouteMember first() {
+        RouteMember leading = leading(members);
         return leading == null || leading.id() < MASTER ? null : leading;
     }
 
-    private static @Nullable Member leading(List<Member> sorted) {
-        for (Member member : sorted) {
+    private static @Nullable RouteMember leading(List<RouteMember> sorted) {
+        for (RouteMember member : sorted) {
             if (member.id() >= MASTER) {
                 return member;
             }
@@ -131,7 +131,7 @@ public final class Group {
 
     /** Whether the smallest id is this one. */
     boolean isFirst(long id) {
-        Member first = first();
+        RouteMember first = first();
         return first != null && first.id() == id;
     }
 
@@ -148,9 +148,9 @@ public final class Group {
     }
 
     Group withoutMember(String address) {
-        List<Member> rest = new ArrayList<>(members);
+        List<RouteMember> rest = new ArrayList<>(members);
         rest.removeIf(member -> member.address().equals(address));
-        Member master = withId(MASTER);
+        RouteMember master = withId(MASTER);
         return new Group(
                 cluster(),
                 name(),

@@ -26,13 +26,13 @@ public record MinBrokerIdChange(
     /** Returns the notification after a join, or null unless the broker lowers the group's existing smallest id. */
     static @Nullable MinBrokerIdChange afterJoin(RegistrationHeader header, @Nullable Group before, Group now) {
         BrokerIdentity identity = header.identity();
-        Member first = before == null ? null : before.first();
+        RouteMember first = before == null ? null : before.first();
         if (first == null || !now.isFirst(identity.brokerId()) || first.id() <= identity.brokerId()) {
             return null;
         }
         List<String> receivers = now.members().stream()
                 .filter(member -> now.members().size() == 1 || member.id() != identity.brokerId())
-                .map(Member::address)
+                .map(RouteMember::address)
                 .toList();
         return new MinBrokerIdChange(
                 receivers, identity.brokerId(), identity.address(), null, header.haServerAddress());
@@ -40,11 +40,11 @@ public record MinBrokerIdChange(
 
     /** Returns the notification after a broker left, or null if no remaining member has a role. */
     static @Nullable MinBrokerIdChange afterLeave(Group now, String offlineAddress) {
-        Member first = now.first();
+        RouteMember first = now.first();
         return first == null
                 ? null
                 : new MinBrokerIdChange(
-                        now.members().stream().map(Member::address).toList(),
+                        now.members().stream().map(RouteMember::address).toList(),
                         first.id(),
                         first.address(),
                         offlineAddress,

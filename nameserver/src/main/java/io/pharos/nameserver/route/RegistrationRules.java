@@ -37,7 +37,7 @@ final class RegistrationRules {
             RegistrationHeader header,
             Registration registration,
             @Nullable KnownBody body,
-            Origin origin,
+            EventSource origin,
             long nowNanos) {
         String brokerName = header.identity().brokerName();
         List<TopicConfig> changed = state.topicsOf(brokerName).changedTopics(registration);
@@ -62,7 +62,7 @@ final class RegistrationRules {
             Registration registration,
             List<TopicConfig> updated,
             @Nullable KnownBody body,
-            Origin origin,
+            EventSource origin,
             long nowNanos) {
         BrokerIdentity identity = header.identity();
         Group current = state.view().group(identity.brokerName());
@@ -133,13 +133,13 @@ final class RegistrationRules {
 
     /** Builds the response that tells a broker about its group's master. */
     static RegistrationResult resultFor(BrokerIdentity identity, Group group) {
-        Member master = identity.brokerId() == RouteState.MASTER ? null : group.withId(RouteState.MASTER);
+        RouteMember master = identity.brokerId() == RouteState.MASTER ? null : group.withId(RouteState.MASTER);
         return master == null
                 ? RegistrationResult.NOTHING
                 : new RegistrationResult(master.address(), master.haServerAddress());
     }
 
-    private void checkOrder(BrokerIdentity identity, Origin origin) {
+    private void checkOrder(BrokerIdentity identity, EventSource origin) {
         if (!origin.open().getAsBoolean()) {
             throw refusal(identity, "its connection is closed; register over an open one");
         }
@@ -162,7 +162,7 @@ final class RegistrationRules {
             }
             return;
         }
-        Member holder = current.withId(identity.brokerId());
+        RouteMember holder = current.withId(identity.brokerId());
         if (holder != null && !holder.address().equals(identity.address()) && !holder.restored()) {
             LiveBroker other = state.live().find(identity.cluster(), holder.address());
             if (other != null && other.applied().version().stateVersion() > version.stateVersion()) {
@@ -179,7 +179,7 @@ final class RegistrationRules {
             RegistrationHeader header,
             Registration registration,
             List<TopicConfig> updated,
-            Origin origin,
+            EventSource origin,
             long nowNanos) {
         BrokerIdentity identity = header.identity();
         Group current = state.view().group(identity.brokerName());
@@ -202,7 +202,7 @@ final class RegistrationRules {
     /** Ends the registrations that the new one replaces, and returns the resulting group. */
     private @Nullable Group removeReplaced(BrokerIdentity identity, @Nullable Group current) {
         if (current != null && !current.cluster().equals(identity.cluster())) {
-            for (Member member : current.members()) {
+            for (RouteMember member : current.members()) {
                 LiveBroker old = state.live().find(current.cluster(), member.address());
                 if (old != null) {
                     old.end();
@@ -216,7 +216,7 @@ final class RegistrationRules {
             state.remove(own, RemovalReason.OTHER_NAME);
         }
         Group group = state.view().group(identity.brokerName());
-        Member holder = group == null ? null : group.withId(identity.brokerId());
+        RouteMember holder = group == null ? null : group.withId(identity.brokerId());
         if (holder != null && !holder.address().equals(identity.address())) {
             LiveBroker other = state.live().find(identity.cluster(), holder.address());
             if (other != null) {
@@ -239,9 +239,9 @@ final class RegistrationRules {
 
     private Group joined(RegistrationHeader header, Registration registration, @Nullable Group current) {
         BrokerIdentity identity = header.identity();
-        List<Member> members = new ArrayList<>();
+        List<RouteMember> members = new ArrayList<>();
         List<String> filters = registration.filterServers();
-        for (Member member : current == null ? List.<Member>of() : current.members()) {
+        for (RouteMember member : current == null ? List.<RouteMember>of() : current.members()) {
             if (member.address().equals(identity.address()) && filters == null) {
                 filters = member.filterServers();
             }
@@ -249,7 +249,7 @@ final class RegistrationRules {
                 members.add(member);
             }
         }
-        members.add(new Member(
+        members.add(new RouteMember(
                 identity.brokerId(),
                 identity.address(),
                 header.haServerAddress(),
@@ -266,7 +266,7 @@ final class RegistrationRules {
                 current != null && current.suspect() && identity.brokerId() != RouteState.MASTER);
     }
 
-    private LiveBroker enter(RegistrationHeader header, Origin origin, long nowNanos) {
+    private LiveBroker enter(RegistrationHeader header, EventSource origin, long nowNanos) {
         BrokerIdentity identity = header.identity();
         LiveBroker known = state.live().find(identity.cluster(), identity.address());
         boolean same = known != null && known.isOf(identity, origin.connectionId());

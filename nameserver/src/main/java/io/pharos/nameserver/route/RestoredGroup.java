@@ -22,13 +22,13 @@ record RestoredGroup(
         String brokerName,
         @Nullable String zone,
         boolean enableActingMaster,
-        List<Member> members,
+        List<RouteMember> members,
         Map<String, QueueData> queues,
         Map<String, QueueMapping> mappings) {
     /** The maps are not copied. The snapshot stores the zone and the acting master flag once for all members. */
     RestoredGroup {
         members = members.stream()
-                .map(member -> new Member(
+                .map(member -> new RouteMember(
                         member.id(),
                         member.address(),
                         member.haServerAddress(),

@@ -57,7 +57,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
             Set<WriteStop> stops,
             QueueData queues,
             BrokerData data,
-            @Nullable Member actingMaster,
+            @Nullable RouteMember actingMaster,
             boolean leftOut) {
         /** Whether the response contains a master. Producers ignore a group without one. */
         boolean hasMaster() {
@@ -82,7 +82,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
             Group group = topic.group(i);
             Set<WriteStop> stops = stops(topic, group);
             QueueData queues = stops.isEmpty() ? topic.queue(i) : readOnly(topic.queue(i));
-            Member first = acting && mayAct(group, queues) ? group.first() : null;
+            RouteMember first = acting && mayAct(group, queues) ? group.first() : null;
             BrokerData data = first == null ? group.data() : withMaster(group.data(), first);
             boolean leftOut = nearby && data.addresses().containsKey(MASTER) && !isIn(zone, group);
             parts.add(new Part(group, topic.queue(i), stops, queues, data, first, leftOut));
@@ -102,7 +102,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
                 brokers.add(part.data());
                 queues.add(offered == null ? part.queues() : narrowed(part.queues(), offered));
                 if (part.group().hasFilterServers()) {
-                    for (Member member : part.group().members()) {
+                    for (RouteMember member : part.group().members()) {
                         if (!member.filterServers().isEmpty()) {
                             filters.put(member.address(), member.filterServers());
                         }
@@ -199,7 +199,7 @@ record RouteDecision(Topic topic, @Nullable String zone, boolean nearby, List<Pa
         return group.readOnlyWithoutMaster() && Permission.withoutWrite(queues.permission()) == queues.permission();
     }
 
-    private static BrokerData withMaster(BrokerData data, Member first) {
+    private static BrokerData withMaster(BrokerData data, RouteMember first) {
         SortedMap<Long, String> addresses = new TreeMap<>((Map<Long, String>) data.addresses());
         addresses.remove(first.id());
         addresses.put(MASTER, first.address());

@@ -74,7 +74,7 @@ final class RouteSnapshotFormat {
         }
         json.writeBooleanField("actingMaster", group.data().enableActingMaster());
         json.writeArrayFieldStart("members");
-        for (Member member : group.members()) {
+        for (RouteMember member : group.members()) {
             json.writeStartObject();
             json.writeNumberField("id", member.id());
             json.writeStringField("address", member.address());

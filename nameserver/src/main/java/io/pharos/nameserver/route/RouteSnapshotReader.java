@@ -73,7 +73,7 @@ final class RouteSnapshotReader {
             String broker = null;
             String zone = null;
             boolean actingMaster = false;
-            List<Member> members = new ArrayList<>();
+            List<RouteMember> members = new ArrayList<>();
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
                 json.nextToken();
@@ -97,7 +97,7 @@ final class RouteSnapshotReader {
         }
     }
 
-    private void readMembers(List<Member> members) throws IOException {
+    private void readMembers(List<RouteMember> members) throws IOException {
         expect(json.currentToken(), JsonToken.START_ARRAY);
         while (json.nextToken() == JsonToken.START_OBJECT) {
             long id = 0;
@@ -119,7 +119,7 @@ final class RouteSnapshotReader {
                     default -> json.skipChildren();
                 }
             }
-            members.add(new Member(id, present(address, "address"), ha, filters, null, false, true));
+            members.add(new RouteMember(id, present(address, "address"), ha, filters, null, false, true));
         }
     }
 

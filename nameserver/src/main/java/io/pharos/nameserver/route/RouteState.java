@@ -165,7 +165,7 @@ final class RouteState {
 
     /** The next body of each of the group's brokers is applied in full. */
     void forgetBodies(Group group) {
-        for (Member member : group.members()) {
+        for (RouteMember member : group.members()) {
             LiveBroker broker = live.find(group.cluster(), member.address());
             if (broker != null) {
                 bodies.release(broker.applied().bodies());
@@ -181,7 +181,7 @@ final class RouteState {
 
     @Nullable
     LiveBroker masterOf(Group group) {
-        Member master = group.withId(MASTER);
+        RouteMember master = group.withId(MASTER);
         return master == null ? null : live.find(group.cluster(), master.address());
     }
 }

@@ -68,7 +68,7 @@ final class RouteTable {
             RegistrationHeader header,
             Registration registration,
             @Nullable KnownBody body,
-            Origin origin,
+            EventSource origin,
             long nowNanos) {
         return registrations.register(header, registration, body, origin, nowNanos);
     }
@@ -215,7 +215,7 @@ final class RouteTable {
                     state.fences().holds(restored.cluster(), restored.brokerName()),
                     false);
             state.view().putGroup(group);
-            for (Member member : group.members()) {
+            for (RouteMember member : group.members()) {
                 state.live().put(restoredBroker(group, member, nowNanos, timeout.toNanos()));
             }
             RegisteredTopics topics = state.mutableTopicsOf(group.name());
@@ -232,7 +232,7 @@ final class RouteTable {
         }
     }
 
-    private static LiveBroker restoredBroker(Group group, Member member, long nowNanos, long timeoutNanos) {
+    private static LiveBroker restoredBroker(Group group, RouteMember member, long nowNanos, long timeoutNanos) {
         BrokerIdentity identity = new BrokerIdentity(group.cluster(), group.name(), member.id(), member.address());
         RegistrationHeader header = new RegistrationHeader(
                 identity, member.haServerAddress(), group.data().zoneName(), null, null, 0);

@@ -126,7 +126,7 @@ public final class Routes implements RouteSource {
      * @param body lets {@link #unchanged} recognize a repetition; null to apply each registration in full
      */
     public CompletionStage<RegistrationResult> register(
-            RegistrationHeader header, Registration registration, @Nullable KnownBody body, Origin origin) {
+            RegistrationHeader header, Registration registration, @Nullable KnownBody body, EventSource origin) {
         return apply(() -> table.register(header, registration, body, origin, clock.monotonicNanos()));
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pharos.base.FileOps;
 import io.pharos.base.GenerationalFile;
 import io.pharos.nameserver.route.Fences;
-import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.Stamp;
 import io.pharos.testkit.ManualClock;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FenceStoreTest {
     private static final FenceKey A = FenceKey.broker("c", "a");
     private static final FenceKey TOPIC = FenceKey.topic("t");
-    private static final Decision.By BY = new Decision.By("10.0.0.1:1", null);
+    private static final FenceDecision.By BY = new FenceDecision.By("10.0.0.1:1", null);
 
     @TempDir
     private Path directory;
@@ -36,7 +36,7 @@ class FenceStoreTest {
     @Test
     void decisionsSurviveARestartWithAllFields() throws IOException {
         FenceStore store = open();
-        Decision stopped = store.stop(A, new Decision.By("[::1]:9", "ops"), "drain \"a\"", clock.wallMillis() + 60_000);
+        FenceDecision stopped = store.stop(A, new FenceDecision.By("[::1]:9", "ops"), "drain \"a\"", clock.wallMillis() + 60_000);
         store.stop(TOPIC, BY, "", null);
         store.allow(List.of(TOPIC), BY, "done");
 
@@ -97,12 +97,12 @@ class FenceStoreTest {
         store.allow(List.of(A), BY, "");
         store.stop(TOPIC, BY, "", clock.wallMillis() + 1);
         store.stop(FenceKey.topic("kept"), BY, "", null);
-        List<Decision> old = store.all();
+        List<FenceDecision> old = store.all();
 
-        clock.advance(Decisions.MEMORY.plusMillis(2));
+        clock.advance(FenceDecisions.MEMORY.plusMillis(2));
         store.tick();
 
-        assertThat(store.all()).extracting(Decision::key).containsExactly(FenceKey.topic("kept"));
+        assertThat(store.all()).extracting(FenceDecision::key).containsExactly(FenceKey.topic("kept"));
         assertThat(store.merge(old))
                 .as("a peer that drops them later adds nothing")
                 .isEmpty();
@@ -117,9 +117,9 @@ class FenceStoreTest {
         store.stop(A, BY, "", null);
         absent.merge(store.all());
         store.allow(List.of(A), BY, "");
-        List<Decision> lifted = store.all();
+        List<FenceDecision> lifted = store.all();
 
-        clock.advance(Decisions.MEMORY.plusDays(1));
+        clock.advance(FenceDecisions.MEMORY.plusDays(1));
         absent.merge(lifted);
 
         assertThat(absent.all()).isEmpty();
@@ -170,7 +170,7 @@ class FenceStoreTest {
     void forgedMaximumStampAffectsOnlyItsOwnKey() throws IOException {
         FenceStore store = open();
         Stamp end = new Stamp(Stamp.MAX_MILLIS, Stamp.MAX_COUNTER, "forger");
-        store.merge(List.of(new Decision(A, end, true, 0, BY, "", null)));
+        store.merge(List.of(new FenceDecision(A, end, true, 0, BY, "", null)));
 
         assertThatThrownBy(() -> store.allow(List.of(A), BY, ""))
                 .hasMessageContaining("stamp[" + end.text() + "], which is forged")
@@ -179,7 +179,7 @@ class FenceStoreTest {
         assertThat(open().all()).isEqualTo(store.all()).hasSize(2);
 
         Stamp full = new Stamp(Stamp.MAX_MILLIS - 1, Stamp.MAX_COUNTER, "n2");
-        store.merge(List.of(new Decision(TOPIC, full, true, 0, BY, "", null)));
+        store.merge(List.of(new FenceDecision(TOPIC, full, true, 0, BY, "", null)));
         store.allow(List.of(TOPIC), BY, "");
         assertThat(store.holds(TOPIC)).isFalse();
     }
@@ -241,7 +241,7 @@ class FenceStoreTest {
         store.stop(A, BY, "", null);
         List<Fences> received = new ArrayList<>();
         store.onChange(received::add);
-        List<Decision> before = store.all();
+        List<FenceDecision> before = store.all();
 
         ops.failAfter(0);
         assertThatThrownBy(() -> store.allow(List.of(A), BY, ""))
@@ -263,7 +263,7 @@ class FenceStoreTest {
             FailingFileOps ops = new FailingFileOps();
             FenceStore store = FenceStore.open(data, ops, clock, "n1");
             ops.failAfter(step);
-            List<Decision> acknowledged = new ArrayList<>();
+            List<FenceDecision> acknowledged = new ArrayList<>();
             try {
                 for (int i = 0; i < 10; i++) {
                     acknowledged.add(store.stop(FenceKey.topic("t" + i), BY, "", null));
@@ -277,7 +277,7 @@ class FenceStoreTest {
             assertThat(reopened.damage()).isEmpty();
             assertThat(reopened.all()).containsAll(acknowledged);
             assertThat(reopened.size()).isBetween(acknowledged.size(), acknowledged.size() + 1);
-            for (Decision decision : acknowledged) {
+            for (FenceDecision decision : acknowledged) {
                 Stamp next =
                         reopened.allow(List.of(decision.key()), BY, "").get(0).stamp();
                 assertThat(next).isGreaterThan(decision.stamp());
@@ -285,9 +285,9 @@ class FenceStoreTest {
         }
     }
 
-    private static List<Decision> decisions(int count) {
+    private static List<FenceDecision> decisions(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> new Decision(
+                .mapToObj(i -> new FenceDecision(
                         FenceKey.topic("t" + i), new Stamp(1_700_000_000_000L, i, "n9"), true, 0, BY, "", null))
                 .toList();
     }

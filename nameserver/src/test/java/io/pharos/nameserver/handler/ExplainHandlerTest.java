@@ -7,8 +7,8 @@ import static io.pharos.nameserver.handler.Brokers.topics;
 import static io.pharos.nameserver.handler.HandlerFixture.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.ExplainRoute;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.extension.SetFence;
@@ -48,7 +48,7 @@ class ExplainHandlerTest {
         RouteExplanation.Broker a = explained.brokers().get(0);
         assertThat(a.queues().answered()).isEqualTo(4);
         assertThat(a.members().get(0).peer()).isEqualTo(server.peer.peer());
-        Decision fence = a.queues().fences().get(0);
+        FenceDecision fence = a.queues().fences().get(0);
         assertThat(fence.key()).isEqualTo(FenceKey.broker("c1", "a"));
         assertThat(fence.reason()).isEqualTo("drain");
         assertThat(fence.by().address()).isEqualTo(server.peer.peer());

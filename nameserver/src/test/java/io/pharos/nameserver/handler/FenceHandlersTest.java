@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
 import io.pharos.nameserver.fence.FenceStore;
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.ListFences;
@@ -75,11 +75,11 @@ class FenceHandlersTest {
     void repeatedStopKeepsTheReasonAndRemovesTheExpiry() {
         server.call(DRAIN);
         server.call(new WipeWritePermission("a"));
-        assertThat(list()).singleElement().extracting(Decision::reason).isEqualTo("drain");
+        assertThat(list()).singleElement().extracting(FenceDecision::reason).isEqualTo("drain");
 
         server.call(new SetFence(null, "a", null, "for a while", now() + 1_000));
         server.call(new WipeWritePermission("a"));
-        assertThat(list()).singleElement().extracting(Decision::expiresAtMillis).isNull();
+        assertThat(list()).singleElement().extracting(FenceDecision::expiresAtMillis).isNull();
     }
 
     @Test
@@ -157,7 +157,7 @@ class FenceHandlersTest {
         assertThat(response.ext()).as(String.valueOf(response.remark())).isEqualTo(ExtFields.of("affected", "2"));
         assertThat(list()).singleElement().satisfies(fence -> {
             assertThat(fence.key()).isEqualTo(FenceKey.broker("c1", "a"));
-            assertThat(fence.by()).isEqualTo(new Decision.By("10.0.0.9:40001", null));
+            assertThat(fence.by()).isEqualTo(new FenceDecision.By("10.0.0.9:40001", null));
             assertThat(fence.atMillis()).isEqualTo(now());
             assertThat(fence.reason()).isEqualTo("drain");
         });
@@ -223,10 +223,10 @@ class FenceHandlersTest {
     @Test
     @Tag("31001")
     void tooManyFencesAreRefusedWithTheBoundAndTheRemedy() throws Exception {
-        List<Decision> many = new ArrayList<>();
+        List<FenceDecision> many = new ArrayList<>();
         for (int i = 0; i < FenceStore.MAX_DECISIONS; i++) {
-            many.add(new Decision(
-                    FenceKey.topic("t" + i), new Stamp(now(), 0, "n9"), true, 0, new Decision.By("x", null), "", null));
+            many.add(new FenceDecision(
+                    FenceKey.topic("t" + i), new Stamp(now(), 0, "n9"), true, 0, new FenceDecision.By("x", null), "", null));
         }
         server.fences.merge(many);
 
@@ -302,7 +302,7 @@ class FenceHandlersTest {
         DecisionList list = DecisionList.decode(server.call(new ListFences()).body());
 
         assertThat(list.nowMillis()).isEqualTo(now());
-        assertThat(list.decisions()).extracting(Decision::key).containsExactly(FenceKey.broker("c1", "a"));
+        assertThat(list.decisions()).extracting(FenceDecision::key).containsExactly(FenceKey.broker("c1", "a"));
     }
 
     private void refuses(SetFence request, String why) {
@@ -313,7 +313,7 @@ class FenceHandlersTest {
         assertRefused(server.call(request), 1, "LIFT_FENCE refused: " + why);
     }
 
-    private List<Decision> list() {
+    private List<FenceDecision> list() {
         return DecisionList.decode(server.call(new ListFences()).body()).decisions();
     }
 

@@ -3,14 +3,14 @@ package io.pharos.nameserver.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
-import io.pharos.nameserver.access.Ownership;
+import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.config.NameServerConfig;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
 import io.pharos.nameserver.kv.KvStore;
-import io.pharos.nameserver.peer.Fellows;
+import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.nameserver.route.ExplanationSources;
 import io.pharos.nameserver.route.MinBrokerIdChange;
 import io.pharos.nameserver.route.RouteEffects;
@@ -19,7 +19,7 @@ import io.pharos.nameserver.route.RouteSettings;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.nameserver.watch.RouteWatch;
 import io.pharos.nameserver.watch.WatchLimits;
-import io.pharos.protocol.extension.Decision;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
@@ -32,8 +32,8 @@ import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.JsonDialect;
 import io.pharos.protocol.route.RouteCodec;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Credentials;
 import io.pharos.server.config.ConfigStore;
@@ -76,11 +76,11 @@ final class HandlerFixture implements RouteEffects {
     final ConfigStore<LiveSettings> config;
     final Routes routes;
     final FenceStore fences;
-    final Fellows fellows;
+    final PeerNameServers peers;
     final Map<String, Reply> peerResponses = new HashMap<>();
     final RouteWatch watch;
     final RequestTable table;
-    private final Dispatcher dispatcher;
+    private final RequestDispatcher dispatcher;
 
     HandlerFixture(Path directory, String... settings) throws IOException, InvalidConfig {
         Path file = directory.resolve("kvConfig.json");
@@ -111,7 +111,7 @@ final class HandlerFixture implements RouteEffects {
         fences = FenceStore.open(directory.resolve("fences"), FileOps.system(), clock, "n1");
         fences.onChange(routes::fence);
         scheduler.every(SCAN, fences::tick);
-        fellows = new Fellows(List.of("n2:9876"), this::callPeer, null, fences, routes, clock, Runnable::run);
+        peers = new PeerNameServers(List.of("n2:9876"), this::callPeer, null, fences, routes, clock, Runnable::run);
         scheduler.every(SCAN, () -> routes.scan(SCAN));
         table = NameServerRequestTable.of(
                 new NameServerRequestTable.Subjects(
@@ -120,9 +120,9 @@ final class HandlerFixture implements RouteEffects {
                         config,
                         watch,
                         new Fencing(fences, routes, logLimiter),
-                        fellows,
+                        peers,
                         new Sources(),
-                        new Ownership(() -> Credentials.NONE)),
+                        new BrokerNameOwners(() -> Credentials.NONE)),
                 new NameServerRequestTable.Pools(connection -> decoding, admin, watching),
                 (outcome, bytes) -> {
                     outcomes.add(outcome);
@@ -130,7 +130,7 @@ final class HandlerFixture implements RouteEffects {
                 },
                 request -> null,
                 logLimiter);
-        dispatcher = new Dispatcher(table, logLimiter);
+        dispatcher = new RequestDispatcher(table, logLimiter);
     }
 
     private CompletableFuture<Command> callPeer(String address, Request request) {
@@ -235,7 +235,7 @@ final class HandlerFixture implements RouteEffects {
     /** Supplies explanations with the real fences and fixed rules for addresses. */
     private final class Sources implements ExplanationSources {
         @Override
-        public @Nullable Decision fence(FenceKey key) {
+        public @Nullable FenceDecision fence(FenceKey key) {
             return fences.holds(key) ? fences.get(key) : null;
         }
 

@@ -3,12 +3,12 @@ package io.pharos.nameserver.handler;
 import static io.pharos.nameserver.handler.Brokers.master;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.extension.Decision;
-import io.pharos.protocol.extension.FellowNews;
-import io.pharos.protocol.extension.FellowReport;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.GetDecisions;
 import io.pharos.protocol.extension.GetDivergence;
+import io.pharos.protocol.extension.PeerNews;
+import io.pharos.protocol.extension.PeerReport;
 import io.pharos.protocol.extension.SeenBroker;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.namesrv.AddWritePermission;
@@ -40,7 +40,7 @@ class PeerHandlersTest {
         server.call(new WipeWritePermission("a"));
         server.call(new AddWritePermission("a"));
 
-        FellowNews news = FellowNews.decode(server.call(new GetDecisions(null)).body());
+        PeerNews news = PeerNews.decode(server.call(new GetDecisions(null)).body());
 
         assertThat(news.node()).isEqualTo("n1");
         assertThat(news.nowMillis()).isEqualTo(server.clock.wallMillis());
@@ -55,19 +55,19 @@ class PeerHandlersTest {
     @Tag("31005")
     void divergenceIsReportedWhenItPersists() {
         SeenBroker b = new SeenBroker("c1", "b", 0, "b:10911");
-        assertThat(report()).isEqualTo(new FellowReport.Entry("n2:9876", "unasked", null, List.of(), List.of()));
+        assertThat(report()).isEqualTo(new PeerReport.Entry("n2:9876", "unasked", null, List.of(), List.of()));
 
         server.peerResponses.put(
-                "n2:9876", Reply.ok(new FellowNews("n2", 1, List.<Decision>of(), List.of(b)).encode()));
-        server.fellows.poll();
-        assertThat(report()).isEqualTo(new FellowReport.Entry("n2:9876", "answering", 0L, List.of(), List.of()));
+                "n2:9876", Reply.ok(new PeerNews("n2", 1, List.<FenceDecision>of(), List.of(b)).encode()));
+        server.peers.poll();
+        assertThat(report()).isEqualTo(new PeerReport.Entry("n2:9876", "answering", 0L, List.of(), List.of()));
 
-        server.fellows.poll();
-        assertThat(report()).isEqualTo(new FellowReport.Entry("n2:9876", "answering", 0L, List.of(b), List.of(A)));
+        server.peers.poll();
+        assertThat(report()).isEqualTo(new PeerReport.Entry("n2:9876", "answering", 0L, List.of(b), List.of(A)));
     }
 
-    private FellowReport.Entry report() {
-        return FellowReport.decode(server.call(new GetDivergence()).body())
+    private PeerReport.Entry report() {
+        return PeerReport.decode(server.call(new GetDivergence()).body())
                 .fellows()
                 .get(0);
     }

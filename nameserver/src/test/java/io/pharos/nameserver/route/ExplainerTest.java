@@ -202,7 +202,7 @@ class ExplainerTest {
                 "a",
                 null,
                 false,
-                List.of(new Member(0, "a:10911", "", List.of(), null, false, true)),
+                List.of(new RouteMember(0, "a:10911", "", List.of(), null, false, true)),
                 Map.of("orders", new QueueData("a", 4, 4, 6, 0)),
                 Map.of());
         get(server.routes.restore(new RouteSnapshot(List.of(group), List.of()), Duration.ofSeconds(30)));

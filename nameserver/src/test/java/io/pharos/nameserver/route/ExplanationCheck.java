@@ -2,8 +2,8 @@ package io.pharos.nameserver.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.ExplainRoute;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.RouteExplanation;
 import io.pharos.protocol.extension.Stamp;
@@ -60,7 +60,7 @@ final class ExplanationCheck {
                 FenceKey.broker(broker.cluster(), broker.brokerName()),
                 FenceKey.topic(topic),
                 new FenceKey(topic, broker.cluster(), broker.brokerName())));
-        assertThat(broker.queues().fences().stream().map(Decision::key).collect(Collectors.toSet()))
+        assertThat(broker.queues().fences().stream().map(FenceDecision::key).collect(Collectors.toSet()))
                 .as(topic)
                 .isEqualTo(bearing);
     }
@@ -92,9 +92,9 @@ final class ExplanationCheck {
     static ExplanationSources sources(Collection<FenceKey> fences) {
         return new ExplanationSources() {
             @Override
-            public @Nullable Decision fence(FenceKey key) {
+            public @Nullable FenceDecision fence(FenceKey key) {
                 return fences.contains(key)
-                        ? new Decision(key, new Stamp(1, 0, "n1"), true, 1, new Decision.By("h:1", null), "why", null)
+                        ? new FenceDecision(key, new Stamp(1, 0, "n1"), true, 1, new FenceDecision.By("h:1", null), "why", null)
                         : null;
             }
 

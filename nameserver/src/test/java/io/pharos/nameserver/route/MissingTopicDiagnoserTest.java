@@ -111,7 +111,7 @@ class MissingTopicDiagnoserTest {
 
     @Test
     void aRestoredBrokerThatStaysAwayIsTheCause() {
-        Member member = new Member(0, "a:10911", "", List.of(), null, false, true);
+        RouteMember member = new RouteMember(0, "a:10911", "", List.of(), null, false, true);
         RestoredGroup group = new RestoredGroup(
                 "c1", "a", null, false, List.of(member), Map.of("orders", new QueueData("a", 4, 4, 6, 0)), Map.of());
         get(server.routes.restore(new RouteSnapshot(List.of(group), List.of()), Duration.ofSeconds(30)));

@@ -32,7 +32,7 @@ class RegistrationQuotaTest {
         RoutesFixture ordinary = new RoutesFixture(RouteSettings.DEFAULT, RouteMemory.of(DEFAULT_HEAP, 1 << 20));
         Registration all = topics(1, names("trade-order-created", 50_000));
         for (int i = 0; i < 10; i++) {
-            get(ordinary.routes.register(master("broker" + i), all, null, new Origin(i + 1, () -> true)));
+            get(ordinary.routes.register(master("broker" + i), all, null, new EventSource(i + 1, () -> true)));
         }
         assertThat(ordinary.routes.topicCount()).isEqualTo(50_000);
         assertThat(ordinary.routes.registeredBytes() >> 20).isBetween(33L, 38L);
@@ -115,7 +115,7 @@ class RegistrationQuotaTest {
         for (String name : names) {
             queues.put(name, new QueueData("a", 4, 4, 6, 0));
         }
-        Member member = new Member(0, A.identity().address(), "", List.of(), null, false, true);
+        RouteMember member = new RouteMember(0, A.identity().address(), "", List.of(), null, false, true);
         get(server.routes.restore(
                 new RouteSnapshot(
                         List.of(new RestoredGroup("c1", "a", null, false, List.of(member), queues, Map.of())),

@@ -142,9 +142,9 @@ final class RoutePicture {
     static List<String> groups(RouteModel model) {
         List<String> lines = new ArrayList<>();
         for (String name : names(model)) {
-            List<Member> members = new ArrayList<>();
+            List<RouteMember> members = new ArrayList<>();
             for (RouteModel.Broker broker : model.members(name)) {
-                members.add(new Member(
+                members.add(new RouteMember(
                         broker.identity().brokerId(),
                         broker.identity().address(),
                         broker.header.haServerAddress(),

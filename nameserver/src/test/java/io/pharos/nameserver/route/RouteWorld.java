@@ -93,7 +93,7 @@ final class RouteWorld implements RouteEffects {
                 RegistrationDecoder.Decoded decoded = body.decode(routes, identity);
                 assertThat(decoded.registration()).isEqualTo(registration);
                 result = get(routes.register(
-                        header, registration, decoded.body(), new Origin(connection, () -> isOpen(connection))));
+                        header, registration, decoded.body(), new EventSource(connection, () -> isOpen(connection))));
             }
             assertThat(allowed)
                     .as("a registration that must be refused was accepted")
@@ -112,7 +112,7 @@ final class RouteWorld implements RouteEffects {
     /** Sends an invalid body, which must be rejected for its content. */
     void registerUnfit(RegistrationHeader header, Registration unfit, long connection) {
         try {
-            get(routes.register(header, unfit, null, new Origin(connection, () -> isOpen(connection))));
+            get(routes.register(header, unfit, null, new EventSource(connection, () -> isOpen(connection))));
             throw new AssertionError("accepted: " + unfit);
         } catch (RequestFailed refusal) {
             model.refused(header.identity(), connection);

@@ -95,7 +95,7 @@ final class RoutesFixture implements RouteEffects {
         RegistrationDecoder.Decoded decoded =
                 routes.decode(header.identity(), RegistrationCodec.FIRST_FULL_VERSION, false, bytes(registration));
         return get(routes.register(
-                header, registration, decoded.body(), new Origin(connection, () -> !gone.contains(connection))));
+                header, registration, decoded.body(), new EventSource(connection, () -> !gone.contains(connection))));
     }
 
     boolean isUnchanged(RegistrationHeader header, Registration registration, long connection) {

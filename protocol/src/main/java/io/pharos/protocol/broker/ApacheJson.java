@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** Maps records to JSON as Apache RocketMQ writes it: members in alphabetical order, and {@link ObjectKeys}. */
+/** Maps records to JSON as Apache RocketMQ writes it: members in alphabetical order, and {@link JsonObjectKeys}. */
 final class ApacheJson {
     static final JsonMapper MAPPER = JsonMapper.SORTED
             .withObjectKeys(ApacheJson::writeObjectKeys)
@@ -17,12 +17,12 @@ final class ApacheJson {
     private ApacheJson() {}
 
     private static void writeObjectKeys(Map<?, ?> map, JsonGenerator json) throws IOException {
-        ObjectKeys.Part<Object> part = (text, value) -> MAPPER.write(value, text);
-        ObjectKeys.write(json, map, part, part);
+        JsonObjectKeys.Part<Object> part = (text, value) -> MAPPER.write(value, text);
+        JsonObjectKeys.write(json, map, part, part);
     }
 
     /** Decodes a body that may have maps with queues for keys. {@code what} names it in an error. */
     static <T> T decodeWithQueueKeys(String what, ByteBuffer body, Class<T> type) {
-        return ObjectKeys.read(what, body, json -> MAPPER.read(what, json, type));
+        return JsonObjectKeys.read(what, body, json -> MAPPER.read(what, json, type));
     }
 }

@@ -75,7 +75,7 @@ public record GroupConfig(
         SortedMap<String, String> kept = new TreeMap<>(before.others);
         kept.putAll(others);
         Map<String, String> changed = new TreeMap<>(GroupAttributes.apply(this, before.attributes));
-        GroupRetries.reconcile(before, retryMaxTimes, changed, kept);
+        StoredRetryPolicy.reconcile(before, retryMaxTimes, changed, kept);
         return new GroupConfig(
                 name,
                 consumeEnable,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the clock of the name server that wrote it, in epoch milliseconds
  * @param decisions at most one per key
  */
-public record DecisionList(@Field("now") long nowMillis, List<Decision> decisions) {
+public record DecisionList(@Field("now") long nowMillis, List<FenceDecision> decisions) {
     private static final String WHAT = "decision list";
     private static final JsonMapper JSON = mapper(WHAT, "decisions");
 
@@ -44,19 +44,19 @@ public record DecisionList(@Field("now") long nowMillis, List<Decision> decision
         return JsonMapper.LENIENT.with(member, json -> read(what, json), (all, json) -> write(json, all));
     }
 
-    static void write(JsonGenerator json, List<Decision> decisions) throws IOException {
+    static void write(JsonGenerator json, List<FenceDecision> decisions) throws IOException {
         JsonMapper.LENIENT.write(decisions.stream().map(Entry::of).toList(), json);
     }
 
-    static List<Decision> read(String what, JsonParser json) throws IOException {
-        List<Decision> decisions = new ArrayList<>();
+    static List<FenceDecision> read(String what, JsonParser json) throws IOException {
+        List<FenceDecision> decisions = new ArrayList<>();
         Set<FenceKey> keys = new HashSet<>();
         JsonMapper entries = JsonMapper.LENIENT.reading("fenced", value -> Entry.readFenced(what, value));
         if (json.currentToken() != JsonToken.START_ARRAY) {
             throw Json.refused(what, "decisions must be an array");
         }
         while (json.nextToken() == JsonToken.START_OBJECT) {
-            Decision decision = entries.read(what, json, Entry.class).decision(what);
+            FenceDecision decision = entries.read(what, json, Entry.class).decision(what);
             if (!keys.add(decision.key())) {
                 throw Json.refused(what, "two decisions about " + decision.key().shown());
             }
@@ -80,7 +80,7 @@ public record DecisionList(@Field("now") long nowMillis, List<Decision> decision
             @Field(omitEmpty = true) @Nullable String credential,
             @Field(omitEmpty = true) String reason,
             @Nullable Long expiresAt) {
-        static Entry of(Decision decision) {
+        static Entry of(FenceDecision decision) {
             return new Entry(
                     decision.key().topic(),
                     decision.key().cluster(),
@@ -94,7 +94,7 @@ public record DecisionList(@Field("now") long nowMillis, List<Decision> decision
                     decision.expiresAtMillis());
         }
 
-        Decision decision(String what) {
+        FenceDecision decision(String what) {
             FenceKey key = new FenceKey(topic, cluster, brokerName);
             Stamp at = Stamp.parse(stamp);
             if (at == null) {
@@ -103,8 +103,8 @@ public record DecisionList(@Field("now") long nowMillis, List<Decision> decision
             if (fenced == null || since == null || address == null) {
                 throw Json.refused(what, "a decision lacks fenced, since or address");
             }
-            Decision decision = new Decision(
-                    key, at, fenced, since, new Decision.By(address, credential), reason, fenced ? expiresAt : null);
+            FenceDecision decision = new FenceDecision(
+                    key, at, fenced, since, new FenceDecision.By(address, credential), reason, fenced ? expiresAt : null);
             String problem = decision.problem();
             if (problem != null) {
                 throw Json.refused(what, problem);

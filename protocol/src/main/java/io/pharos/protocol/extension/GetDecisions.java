@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * GET_DECISIONS (31004): a name server fetches the fence decisions and the broker list of a peer name server. An
  * extension.
  *
- * <p>Responses: 0 with {@link Answer}, and {@link FellowNews} as the body. The response is signed if the peer has a
+ * <p>Responses: 0 with {@link Answer}, and {@link PeerNews} as the body. The response is signed if the peer has a
  * credential for that.
  *
  * <p>In the body, {@code node} identifies the run, in 1 to 32 lower-case letters and digits. {@code decisions} is as in

@@ -8,7 +8,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * GET_DIVERGENCE (31005): returns the status of a name server's peers, and the brokers that only one side sees. An
  * extension.
  *
- * <p>Responses: 0 with a {@link FellowReport} as the body.
+ * <p>Responses: 0 with a {@link PeerReport} as the body.
  */
 public record GetDivergence() implements Request {
     public static final RequestSpec<GetDivergence> SPEC =

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster of the broker; null for any
  * @param brokerName null for a topic everywhere
  * @param topic null for all topics of the broker
- * @param reason null or empty for none; at most {@link Decision#MAX_REASON} characters
+ * @param reason null or empty for none; at most {@link FenceDecision#MAX_REASON} characters
  */
 public record LiftFence(
         @Nullable String cluster,

@@ -117,7 +117,7 @@ public record RouteExplanation(
             @Field("registeredPermission") int registered,
             @Field("answeredPermission") int answered,
             @Field("writesStoppedBy") List<String> stoppedBy,
-            List<Decision> fences,
+            List<FenceDecision> fences,
             boolean writable) {
         public Queues {
             stoppedBy = List.copyOf(stoppedBy);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster of the broker; null for the cluster in which it is registered
  * @param brokerName null for a topic everywhere
  * @param topic null for all topics of the broker
- * @param reason not blank; at most {@link Decision#MAX_REASON} characters
+ * @param reason not blank; at most {@link FenceDecision#MAX_REASON} characters
  * @param expiresAtMillis when the fence expires, in epoch milliseconds; null for never
  */
 public record SetFence(
@@ -29,7 +29,7 @@ public record SetFence(
         @Nullable String topic,
         String reason,
 
-        @Field(value = "expiresAt", min = 0, max = Decision.MAX_MILLIS) @Nullable
+        @Field(value = "expiresAt", min = 0, max = FenceDecision.MAX_MILLIS) @Nullable
         Long expiresAtMillis)
         implements Request {
     public static final RequestSpec<SetFence> SPEC = HeaderMapper.spec(31_001, "SET_FENCE", SetFence.class);

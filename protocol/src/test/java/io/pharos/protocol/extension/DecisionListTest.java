@@ -18,16 +18,16 @@ class DecisionListTest {
 
     @Test
     void bodyFormatIsPinned() {
-        Decision stopped = new Decision(
+        FenceDecision stopped = new FenceDecision(
                 new FenceKey("t", "c", "a"),
                 new Stamp(5, 1, "n1"),
                 true,
                 6,
-                new Decision.By("h:1", "ops"),
+                new FenceDecision.By("h:1", "ops"),
                 "drain",
                 7L);
-        Decision lifted = new Decision(
-                FenceKey.topic("t"), new Stamp(8, 0, "n1"), false, 9, new Decision.By("h:1", null), "", null);
+        FenceDecision lifted = new FenceDecision(
+                FenceKey.topic("t"), new Stamp(8, 0, "n1"), false, 9, new FenceDecision.By("h:1", null), "", null);
         DecisionList list = new DecisionList(10, List.of(stopped, lifted));
 
         byte[] body = list.encode();

@@ -77,8 +77,8 @@ class RouteExplanationProperties {
         Arbitrary<Member> members = Combinators.combine(
                         Arbitraries.longs(), text(), text(), times, times, times, text().injectNull(0.3))
                 .as(Member::new);
-        Decision fence = new Decision(
-                FenceKey.topic("t"), new Stamp(8, 0, "n1"), true, 9, new Decision.By("h:1", "ops"), "why", 10L);
+        FenceDecision fence = new FenceDecision(
+                FenceKey.topic("t"), new Stamp(8, 0, "n1"), true, 9, new FenceDecision.By("h:1", "ops"), "why", 10L);
         Arbitrary<Queues> queues = Combinators.combine(
                         Arbitraries.integers(),
                         Arbitraries.integers(),

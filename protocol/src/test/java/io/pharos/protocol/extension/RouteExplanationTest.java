@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RouteExplanationTest {
-    private static final Decision FENCE = new Decision(
-            FenceKey.broker("c", "a"), new Stamp(8, 0, "n1"), true, 9, new Decision.By("h:1", null), "drain", null);
+    private static final FenceDecision FENCE = new FenceDecision(
+            FenceKey.broker("c", "a"), new Stamp(8, 0, "n1"), true, 9, new FenceDecision.By("h:1", null), "drain", null);
 
     @Test
     void bodyFormatIsPinned() {

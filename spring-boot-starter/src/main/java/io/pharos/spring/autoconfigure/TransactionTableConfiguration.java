@@ -32,7 +32,7 @@ final class TransactionTableConfiguration {
     }
 
     @Bean(BEAN)
-    TransactionTable table(
+    JdbcTransactionTable table(
             ObjectProvider<DataSource> databases,
             ObjectProvider<PlatformTransactionManager> managers,
             PharosProperties properties) {
@@ -42,7 +42,7 @@ final class TransactionTableConfiguration {
                     + " spring.datasource, or mark the database of the transactions as @Primary");
         }
         PharosProperties.Producer producer = properties.producer();
-        return new TransactionTable(
+        return new JdbcTransactionTable(
                 database,
                 Objects.requireNonNull(producer.transactionTable()),
                 producer.transactionRetention(),

@@ -267,7 +267,7 @@ public final class CommitLog implements AutoCloseable {
         while (segments.length > 1 && segments[segments.length - 1].start() >= offset) {
             Segment last = segments[segments.length - 1];
             last.retire();
-            if (aside == null || Records.intact(last, last.start()) == null) {
+            if (aside == null || RecordChecks.intact(last, last.start()) == null) {
                 last.delete();
             } else {
                 Files.createDirectories(aside);

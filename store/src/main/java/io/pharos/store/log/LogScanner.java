@@ -95,7 +95,7 @@ public final class LogScanner {
                 at += record.size();
                 left--;
             } else if (at < to) {
-                at = Records.isEndOfSegment(segment, at) ? segment.end() : nextRecord(segment, to);
+                at = RecordChecks.isEndOfSegment(segment, at) ? segment.end() : nextRecord(segment, to);
             }
         }
         return left;

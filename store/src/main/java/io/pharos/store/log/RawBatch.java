@@ -46,7 +46,7 @@ public record RawBatch(long offset, ByteBuffer bytes, List<MessageRecord> record
             MessageRecord record = MessageRecord.at(bytes, at, bytes.limit());
             if (record == null
                     || record.physicalOffset() != offset + at
-                    || !Records.isIntact(record)
+                    || !RecordChecks.isIntact(record)
                     || !isDirectoryName(record.topic())) {
                 throw corrupt(offset + at);
             }

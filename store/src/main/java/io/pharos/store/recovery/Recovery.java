@@ -5,10 +5,10 @@ import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.RecordFormat;
 import io.pharos.store.log.CommitLog;
-import io.pharos.store.log.Records;
+import io.pharos.store.log.RecordChecks;
 import io.pharos.store.log.Segment;
 import io.pharos.store.queue.ConsumeQueue;
-import io.pharos.store.queue.Dispatcher;
+import io.pharos.store.queue.QueueDispatcher;
 import io.pharos.store.queue.QueueKey;
 import io.pharos.store.queue.Queues;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class Recovery {
     private final List<String> report;
     private final boolean hasStaleRecords;
     private final long flushedTo;
-    private final Dispatcher dispatcher;
+    private final QueueDispatcher dispatcher;
 
     /** The queues that the scan has touched, with the next offset that each had before. */
     private final Map<ConsumeQueue, Long> touched = new HashMap<>();
@@ -75,7 +75,7 @@ final class Recovery {
         this.report = report;
         this.hasStaleRecords = hasStaleRecords;
         this.flushedTo = flushedTo;
-        dispatcher = new Dispatcher(log, queues, delays, report::add);
+        dispatcher = new QueueDispatcher(log, queues, delays, report::add);
     }
 
     /** Store time of the last scanned record; 0 for none. */
@@ -134,7 +134,7 @@ final class Recovery {
             MessageRecord record = find(segment, at);
             if (record != null && replay(record, wanted)) {
                 at += record.size();
-            } else if (Records.isEndOfSegment(segment, at)) {
+            } else if (RecordChecks.isEndOfSegment(segment, at)) {
                 at = segment.end();
             } else {
                 long next = nextIntact(segment, at);
@@ -159,12 +159,12 @@ final class Recovery {
      * known to be flushed or the next record follows it.
      */
     private @Nullable MessageRecord find(Segment segment, long at) {
-        MessageRecord record = Records.intact(segment, at);
+        MessageRecord record = RecordChecks.intact(segment, at);
         if (record == null || at < flushedTo || record.properties().indexOf('\0') < 0) {
             return record;
         }
         long after = at + record.size();
-        return hasStaleRecords && (Records.isEndOfSegment(segment, after) || Records.intact(segment, after) != null)
+        return hasStaleRecords && (RecordChecks.isEndOfSegment(segment, after) || RecordChecks.intact(segment, after) != null)
                 ? record
                 : null;
     }
@@ -233,11 +233,11 @@ final class Recovery {
         MessageRecord corrupt = CommitLog.recordAt(segment, range.from());
         if (corrupt != null
                 && (corrupt.size() == range.bytes()
-                        || Records.isEndOfSegment(segment, range.from() + corrupt.size()))) {
+                        || RecordChecks.isEndOfSegment(segment, range.from() + corrupt.size()))) {
             // Only the content is corrupt, so the record's queue is known.
             QueueKey name = new QueueKey(corrupt.topic(), corrupt.queueId());
             ConsumeQueue queue = isWanted(corrupt, name, wanted) ? touch(name) : null;
-            if (queue != null && corrupt.queueOffset() - queue.next() <= Dispatcher.MAX_GAP) {
+            if (queue != null && corrupt.queueOffset() - queue.next() <= QueueDispatcher.MAX_GAP) {
                 dispatcher.skipTo(queue, InnerBatch.endOffset(corrupt), range.from());
             }
         }

@@ -8,7 +8,7 @@ import io.pharos.store.index.IndexLoader;
 import io.pharos.store.index.KeyIndex;
 import io.pharos.store.log.CommitLog;
 import io.pharos.store.log.LogPosition;
-import io.pharos.store.log.Records;
+import io.pharos.store.log.RecordChecks;
 import io.pharos.store.log.Segment;
 import io.pharos.store.queue.Manifest;
 import io.pharos.store.queue.QueueDirectories;
@@ -287,7 +287,7 @@ public final class StoreLoader {
 
     private static boolean isIntact(CommitLog log, long offset) {
         Segment segment = log.segmentOf(offset);
-        return segment != null && Records.intact(segment, offset) != null;
+        return segment != null && RecordChecks.intact(segment, offset) != null;
     }
 
     /** Returns the offset at which recovery starts in a directory that this store did not write last. */
@@ -298,7 +298,7 @@ public final class StoreLoader {
         }
         long before = Math.min(checkpoint.logMillis(), checkpoint.queueMillis()) - APACHE_LAG_MILLIS;
         for (int i = segments.length - 1; i > 0; i--) {
-            MessageRecord first = Records.intact(segments[i], segments[i].start());
+            MessageRecord first = RecordChecks.intact(segments[i], segments[i].start());
             if (first != null && (!crashed || first.storeMillis() <= before)) {
                 return segments[i].start();
             }

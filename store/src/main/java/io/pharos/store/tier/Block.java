@@ -42,6 +42,6 @@ record Block(long position, int length, int checksum) {
         if (!matches(stored)) {
             throw new CorruptPackException(pack, position);
         }
-        return Compression.expand(stored);
+        return ZstdFrames.expand(stored);
     }
 }

@@ -7,10 +7,10 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
 
-/** A change of the {@link Catalog}. One that no longer fits the catalog when it is applied has no effect. */
+/** A change of the {@link ObjectCatalog}. One that no longer fits the catalog when it is applied has no effect. */
 public sealed interface CatalogChange {
     /** Names the store whose objects the catalog lists. A later claim can only raise its generation. */
-    record Claim(Catalog.Identity identity) implements CatalogChange {}
+    record Claim(ObjectCatalog.Identity identity) implements CatalogChange {}
 
     /** Announces objects before their upload, and abandons those of the previous intent that were not committed. */
     record Intent(List<String> keys, long millis) implements CatalogChange {}
@@ -19,7 +19,7 @@ public sealed interface CatalogChange {
     record Commit(long previous, long to, List<Pack> packs, List<QueueSpan> spans) implements CatalogChange {}
 
     /** A backup is stored. */
-    record CommitBackup(Catalog.Backup backup) implements CatalogChange {}
+    record CommitBackup(ObjectCatalog.Backup backup) implements CatalogChange {}
 
     /** Replaces a pack by a tombstone, and raises the minimum offsets of its queues. */
     record Expire(Pack pack, List<QueueSpan> spans) implements CatalogChange {}
@@ -91,7 +91,7 @@ public sealed interface CatalogChange {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int kind = in.readByte();
         return switch (kind) {
-            case 1 -> new Claim(Catalog.Identity.read(in));
+            case 1 -> new Claim(ObjectCatalog.Identity.read(in));
             case 2 -> new Intent(Wire.readList(in, key -> key.readUTF()), in.readLong());
             case 3 ->
                 new Commit(
@@ -99,7 +99,7 @@ public sealed interface CatalogChange {
                         in.readLong(),
                         Wire.readList(in, Pack::read),
                         Wire.readList(in, QueueSpan::read));
-            case 4 -> new CommitBackup(Catalog.Backup.read(in));
+            case 4 -> new CommitBackup(ObjectCatalog.Backup.read(in));
             case 5 -> new Expire(Pack.read(in), Wire.readList(in, QueueSpan::read));
             case 6 -> new Done(Wire.readList(in, key -> key.readUTF()));
             case 7 -> new Detach();

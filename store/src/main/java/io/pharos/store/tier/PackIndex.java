@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Sizes are in bytes, and numbers are big-endian. A [list] starts with its size, in 4 bytes.
  *
  * @param blocks the data blocks, by number
- * @param directory pages that list the {@link Run}s of the queues, in {@link #ORDER}. A queue is on one page
+ * @param directory pages that list the {@link QueueSlice}s of the queues, in {@link #ORDER}. A queue is on one page
  * @param positions finds a record by its position in the window
  * @param keys finds records by the hash of a key
  */
@@ -81,20 +81,20 @@ record PackIndex(List<Block> blocks, List<Page> directory, LookupTable positions
         });
     }
 
-    static byte[] encodePage(Map<QueueKey, List<Run>> queues) {
+    static byte[] encodePage(Map<QueueKey, List<QueueSlice>> queues) {
         return Wire.encode(
                 queues,
                 (all, out) -> Wire.writeList(all.entrySet(), out, (queue, to) -> {
                     writeQueue(queue.getKey(), to);
-                    Wire.writeList(queue.getValue(), to, Run::write);
+                    Wire.writeList(queue.getValue(), to, QueueSlice::write);
                 }));
     }
 
-    static Map<QueueKey, List<Run>> decodePage(byte[] page) throws IOException {
+    static Map<QueueKey, List<QueueSlice>> decodePage(byte[] page) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(page));
-        Map<QueueKey, List<Run>> queues = new LinkedHashMap<>();
+        Map<QueueKey, List<QueueSlice>> queues = new LinkedHashMap<>();
         for (int left = in.readInt(); left > 0; left--) {
-            queues.put(readQueue(in), Wire.readList(in, Run::read));
+            queues.put(readQueue(in), Wire.readList(in, QueueSlice::read));
         }
         return queues;
     }

@@ -29,7 +29,7 @@ public final class PackReader {
     private final Downloads downloads;
     private final IndexFiles indexFiles;
     private final WeightedCache<Downloads.Place, PackIndex> roots;
-    private final WeightedCache<Downloads.Place, Map<QueueKey, List<Run>>> pages;
+    private final WeightedCache<Downloads.Place, Map<QueueKey, List<QueueSlice>>> pages;
     private final WeightedCache<Downloads.Place, List<MessageRecord>> blocks;
 
     /**
@@ -67,7 +67,7 @@ public final class PackReader {
     private byte[] indexBlock(Pack pack, Block block) throws IOException {
         byte[] copy = indexFiles.read(pack, block);
         if (copy != null) {
-            return Compression.expand(copy);
+            return ZstdFrames.expand(copy);
         }
         Block whole = new Block(pack.indexAt(), pack.indexBytes(), 0);
         byte[] index = downloads.get(pack, List.of(whole));
@@ -79,13 +79,13 @@ public final class PackReader {
     }
 
     /** A queue's runs in a pack, in order; empty if it has none. */
-    List<Run> runs(Pack pack, QueueKey queue) throws IOException {
+    List<QueueSlice> runs(Pack pack, QueueKey queue) throws IOException {
         PackIndex.Page page = pack.mayHold(queue.topic()) ? index(pack).pageOf(queue) : null;
         if (page == null) {
             return List.of();
         }
         Downloads.Place place = new Downloads.Place(pack, page.block());
-        Map<QueueKey, List<Run>> queues = pages.get(place);
+        Map<QueueKey, List<QueueSlice>> queues = pages.get(place);
         if (queues == null) {
             byte[] content = indexBlock(pack, page.block());
             queues = PackIndex.decodePage(content);
@@ -104,7 +104,7 @@ public final class PackReader {
                             runs.get(0).first(),
                             runs.get(runs.size() - 1).end(),
                             pack.from(),
-                            runs.stream().mapToLong(Run::bytes).sum())));
+                            runs.stream().mapToLong(QueueSlice::bytes).sum())));
         }
         return spans;
     }

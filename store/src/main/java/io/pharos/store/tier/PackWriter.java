@@ -27,10 +27,10 @@ public final class PackWriter {
     /** A window counts a common key about once, and a pack lists it for each block. */
     private static final int KEY_SLACK = 65_536;
 
-    private final Window window;
+    private final LogWindow window;
     private final OutputStream out;
     private final List<Block> blocks = new ArrayList<>();
-    private final Map<QueueKey, List<Run>> runs = new LinkedHashMap<>();
+    private final Map<QueueKey, List<QueueSlice>> runs = new LinkedHashMap<>();
     private final List<QueueSpan> spans = new ArrayList<>();
     private final KeyHashes hashes = new KeyHashes();
     private long[] keys;
@@ -49,7 +49,7 @@ public final class PackWriter {
     /** A pack in its spool file, and what it has of each queue. */
     public record Written(Pack pack, Path file, List<QueueSpan> spans) {}
 
-    private PackWriter(Window window, List<QueueKey> queues, OutputStream out) {
+    private PackWriter(LogWindow window, List<QueueKey> queues, OutputStream out) {
         this.window = window;
         this.out = out;
         int expected =
@@ -57,8 +57,8 @@ public final class PackWriter {
         keys = new long[expected + KEY_SLACK];
     }
 
-    /** Writes the records of one of the window's {@link Window#classes}. */
-    public static Written write(Window window, List<QueueKey> queues, PackName name, Path file) throws IOException {
+    /** Writes the records of one of the window's {@link LogWindow#classes}. */
+    public static Written write(LogWindow window, List<QueueKey> queues, PackName name, Path file) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
             PackWriter writer = new PackWriter(window, queues, out);
             for (QueueKey queue : queues) {
@@ -69,8 +69,8 @@ public final class PackWriter {
     }
 
     private void add(QueueKey queue) throws IOException {
-        Window.Chain chain = window.chainOf(queue);
-        List<Run> own = new ArrayList<>(1);
+        LogWindow.Chain chain = window.chainOf(queue);
+        List<QueueSlice> own = new ArrayList<>(1);
         long logOffset = -1;
         int following = chain.head;
         for (int i = 0; i < chain.records; i++) {
@@ -98,27 +98,27 @@ public final class PackWriter {
                     own.get(0).first(),
                     own.get(own.size() - 1).end(),
                     logOffset,
-                    own.stream().mapToLong(Run::bytes).sum()));
+                    own.stream().mapToLong(QueueSlice::bytes).sum()));
             topicBits |= Pack.bitOf(queue.topic());
         }
     }
 
-    private void index(MessageRecord record, List<Run> own) {
+    private void index(MessageRecord record, List<QueueSlice> own) {
         int number = blocks.size();
         long millis = record.storeMillis();
         long end = InnerBatch.endOffset(record);
-        Run last = own.isEmpty() ? null : own.get(own.size() - 1);
+        QueueSlice last = own.isEmpty() ? null : own.get(own.size() - 1);
         if (last != null && last.block() == number) {
             own.set(
                     own.size() - 1,
-                    new Run(
+                    new QueueSlice(
                             last.first(),
                             end,
                             Math.max(millis, last.lastMillis()),
                             number,
                             last.bytes() + record.size()));
         } else {
-            own.add(new Run(record.queueOffset(), end, millis, number, record.size()));
+            own.add(new QueueSlice(record.queueOffset(), end, millis, number, record.size()));
         }
         firstMillis = Math.min(firstMillis, millis);
         lastMillis = Math.max(lastMillis, millis);
@@ -136,7 +136,7 @@ public final class PackWriter {
             RecordBlocks.encode(records);
             // The headers of small batches still gain from compression.
             boolean isCompressed = compressedBytes > records.length / 10 * 9;
-            blocks.add(appendFrame(isCompressed ? Compression.frame(records) : Compression.compress(records)));
+            blocks.add(appendFrame(isCompressed ? ZstdFrames.frame(records) : ZstdFrames.compress(records)));
             compressedBytes = 0;
             block.clear();
             hashes.forget();
@@ -144,7 +144,7 @@ public final class PackWriter {
     }
 
     private Block append(byte[] content) throws IOException {
-        return appendFrame(Compression.compress(content));
+        return appendFrame(ZstdFrames.compress(content));
     }
 
     private Block appendFrame(byte[] stored) throws IOException {
@@ -161,7 +161,7 @@ public final class PackWriter {
         long indexAt = size;
         List<PackIndex.Page> directory = new ArrayList<>();
         for (int from = 0; from < spans.size(); from += PAGE_QUEUES) {
-            Map<QueueKey, List<Run>> page = new LinkedHashMap<>();
+            Map<QueueKey, List<QueueSlice>> page = new LinkedHashMap<>();
             spans.subList(from, Math.min(spans.size(), from + PAGE_QUEUES))
                     .forEach(span -> page.put(span.queue(), Objects.requireNonNull(runs.get(span.queue()))));
             directory.add(new PackIndex.Page(spans.get(from).queue(), append(PackIndex.encodePage(page))));

@@ -19,7 +19,7 @@ final class RunSearch {
     private final List<Pack> packs;
 
     /** A run, with its pack and all runs of its queue in that pack. */
-    record Hit(Pack pack, List<Run> runs, Run run) {
+    record Hit(Pack pack, List<QueueSlice> runs, QueueSlice run) {
         int lastBlock() {
             return runs.get(runs.size() - 1).block();
         }
@@ -29,7 +29,7 @@ final class RunSearch {
         }
     }
 
-    RunSearch(PackReader reader, List<Pack> all, QueueKey queue, Catalog.Extent extent) {
+    RunSearch(PackReader reader, List<Pack> all, QueueKey queue, ObjectCatalog.Extent extent) {
         this(reader, queue, extent.packsOf(all));
     }
 
@@ -90,14 +90,14 @@ final class RunSearch {
         return bisect(pack -> pack.lastMillis() >= millis, run -> run.end() > offset && run.lastMillis() >= millis);
     }
 
-    private @Nullable Hit bisect(Predicate<Pack> candidate, Predicate<Run> reached) throws IOException {
+    private @Nullable Hit bisect(Predicate<Pack> candidate, Predicate<QueueSlice> reached) throws IOException {
         Hit best = null;
         int low = 0;
         int high = packs.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
             int probe = middle - 1;
-            List<Run> runs = List.of();
+            List<QueueSlice> runs = List.of();
             while (runs.isEmpty() && ++probe < high) {
                 runs = candidate.test(packs.get(probe)) ? runsOf(probe) : List.of();
             }
@@ -113,8 +113,8 @@ final class RunSearch {
     }
 
     /** After a pack without the queue, the following ones are needed too. */
-    private List<Run> runsOf(int index) throws IOException {
-        List<Run> runs = reader.runs(packs.get(index), queue);
+    private List<QueueSlice> runsOf(int index) throws IOException {
+        List<QueueSlice> runs = reader.runs(packs.get(index), queue);
         if (runs.isEmpty() && packs.get(index).mayHold(queue.topic())) {
             for (Pack next : packs.subList(index + 1, Math.min(packs.size(), index + 1 + PREFETCHED_INDEXES))) {
                 if (next.mayHold(queue.topic())) {
@@ -128,7 +128,7 @@ final class RunSearch {
     /** The offset after the queue's last message; 0 if no pack has it. */
     long end() throws IOException {
         for (int i = packs.size() - 1; i >= 0; i--) {
-            List<Run> runs = reader.runs(packs.get(i), queue);
+            List<QueueSlice> runs = reader.runs(packs.get(i), queue);
             if (!runs.isEmpty()) {
                 return runs.get(runs.size() - 1).end();
             }
@@ -136,8 +136,8 @@ final class RunSearch {
         return 0;
     }
 
-    private @Nullable Hit first(int index, List<Run> runs, Predicate<Run> reached) {
-        for (Run run : runs) {
+    private @Nullable Hit first(int index, List<QueueSlice> runs, Predicate<QueueSlice> reached) {
+        for (QueueSlice run : runs) {
             if (reached.test(run)) {
                 return new Hit(packs.get(index), runs, run);
             }

@@ -36,7 +36,7 @@ public final class TierReader {
     private static final int MAX_CURSORS = 8_192;
     private static final int PREFETCHED_PACKS = 2;
 
-    private final Supplier<Catalog> catalog;
+    private final Supplier<ObjectCatalog> catalog;
     private final Clock clock;
     private final @Nullable PackReader packs;
     private final Executor prefetching;
@@ -54,7 +54,7 @@ public final class TierReader {
     }
 
     /** Creates a reader; without {@code packs}, every read of a tiered message fails. */
-    public TierReader(Supplier<Catalog> catalog, @Nullable PackReader packs, Executor prefetching, Clock clock) {
+    public TierReader(Supplier<ObjectCatalog> catalog, @Nullable PackReader packs, Executor prefetching, Clock clock) {
         this.prefetching = prefetching;
         this.clock = clock;
         this.catalog = catalog;
@@ -77,7 +77,7 @@ public final class TierReader {
 
     /** A queue's first offset in the tier; {@link Long#MAX_VALUE} if the tier never had the queue. */
     public long minOffset(QueueKey queue) {
-        Catalog.Extent extent = catalog.get().extent(queue);
+        ObjectCatalog.Extent extent = catalog.get().extent(queue);
         return extent == null ? Long.MAX_VALUE : extent.first();
     }
 
@@ -100,14 +100,14 @@ public final class TierReader {
 
     /** The offset after a queue's last uploaded message, expired or not; 0 if the tier never had the queue. */
     public long endOffset(QueueKey queue) throws IOException {
-        Catalog now = catalog.get();
-        Catalog.Extent extent = now.extent(queue);
+        ObjectCatalog now = catalog.get();
+        ObjectCatalog.Extent extent = now.extent(queue);
         return extent == null
                 ? 0
                 : Math.max(extent.first(), counted(reader -> new RunSearch(reader, now.packs(), queue, extent).end()));
     }
 
-    /** See {@link Catalog#deletedAt}. */
+    /** See {@link ObjectCatalog#deletedAt}. */
     public long deletedAt(String topic) {
         return catalog.get().deletedAt(topic);
     }
@@ -124,8 +124,8 @@ public final class TierReader {
     }
 
     private List<MessageRecord> read(QueueKey queue, long offset, boolean ahead) throws IOException {
-        Catalog now = catalog.get();
-        Catalog.Extent extent = now.extent(queue);
+        ObjectCatalog now = catalog.get();
+        ObjectCatalog.Extent extent = now.extent(queue);
         if (extent == null) {
             return List.of();
         }
@@ -175,7 +175,7 @@ public final class TierReader {
     }
 
     private static QueueKey queueOf(MessageRecord record) {
-        return new QueueKey(record.topic(), SysFlag.isQueued(record.sysFlag()) ? record.queueId() : Window.NO_QUEUE);
+        return new QueueKey(record.topic(), SysFlag.isQueued(record.sysFlag()) ? record.queueId() : LogWindow.NO_QUEUE);
     }
 
     private static void readAhead(PackReader reader, RunSearch search, RunSearch.Hit current) throws IOException {
@@ -208,8 +208,8 @@ public final class TierReader {
 
     /** The first offset from {@code min} on whose message was stored at or after a time; -1 if the tier has none. */
     public long firstSince(QueueKey queue, long min, long millis) throws IOException {
-        Catalog now = catalog.get();
-        Catalog.Extent extent = now.extent(queue);
+        ObjectCatalog now = catalog.get();
+        ObjectCatalog.Extent extent = now.extent(queue);
         if (extent == null) {
             return -1;
         }
@@ -231,8 +231,8 @@ public final class TierReader {
 
     /** The offset after the expired messages that follow {@code min}. Reads only from packs that have such old messages. */
     public long firstUnexpired(QueueKey queue, long min, Cutoff cutoff) throws IOException {
-        Catalog now = catalog.get();
-        Catalog.Extent extent = now.extent(queue);
+        ObjectCatalog now = catalog.get();
+        ObjectCatalog.Extent extent = now.extent(queue);
         if (extent == null) {
             return min;
         }
@@ -266,7 +266,7 @@ public final class TierReader {
     }
 
     private @Nullable MessageRecord recordAt(long logOffset, int maxDistance) throws IOException {
-        Catalog now = catalog.get();
+        ObjectCatalog now = catalog.get();
         List<Pack> all = now.packs();
         for (int i = RunSearch.firstEndingAfter(all, logOffset);
                 i < all.size() && all.get(i).from() <= logOffset;
@@ -296,10 +296,10 @@ public final class TierReader {
         return records;
     }
 
-    private boolean isLive(Catalog now, Pack pack, MessageRecord record) {
+    private boolean isLive(ObjectCatalog now, Pack pack, MessageRecord record) {
         QueueKey queue = queueOf(record);
         return now.isVisible(queue, pack)
-                && (queue.queueId() == Window.NO_QUEUE || InnerBatch.endOffset(record) > minOffset(queue));
+                && (queue.queueId() == LogWindow.NO_QUEUE || InnerBatch.endOffset(record) > minOffset(queue));
     }
 
     /** Receives the records that may have a key. */
@@ -323,7 +323,7 @@ public final class TierReader {
     public long findByKey(
             String topic, int[] hashes, long fromMillis, long toMillis, long before, KeyCandidates candidates)
             throws IOException {
-        Catalog now = catalog.get();
+        ObjectCatalog now = catalog.get();
         long began = clock.monotonicNanos();
         List<Pack> searched = now.packsOf(topic).stream()
                 .filter(pack ->
@@ -359,7 +359,7 @@ public final class TierReader {
                     MessageRecord first = records.get(0);
                     if (first.physicalOffset() < candidates.neededFrom()) {
                         // The earlier blocks of that queue are older still. Its first one may have other queues too.
-                        List<Run> runs = reader.runs(pack, queueOf(first));
+                        List<QueueSlice> runs = reader.runs(pack, queueOf(first));
                         blocks.tailSet(runs.get(0).block(), false).clear();
                     }
                 }

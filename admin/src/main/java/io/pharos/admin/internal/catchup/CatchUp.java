@@ -281,7 +281,7 @@ public final class CatchUp {
                 Step.of(this::edit).verifiedBy(() -> !copy.failures().isEmpty() || edits.areIn(Metadata.read(broker))));
         if (copy.failures().isEmpty()) {
             Roster now = isRefused(members, name()) || flags.contains(Flag.ACCEPT_STORE)
-                    ? Admission.admit(members, name(), flags.contains(Flag.KEEP_DATA))
+                    ? Readmission.admit(members, name(), flags.contains(Flag.KEEP_DATA))
                     : members;
             execute(now, Step.of(this::finish).routing(edits::topics));
         }

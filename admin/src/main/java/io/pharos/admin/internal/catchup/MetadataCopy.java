@@ -4,7 +4,7 @@ import io.pharos.admin.internal.access.BrokerUsers;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupTopic;
 import io.pharos.admin.internal.cluster.ResourceNames;
-import io.pharos.admin.internal.group.GroupState;
+import io.pharos.admin.internal.group.GroupsOnBroker;
 import io.pharos.admin.internal.quota.QuotaAdmin;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
@@ -130,7 +130,7 @@ final class MetadataCopy {
                 .forEach(topic -> TopicRecords.copy(others, target, topic));
         Set<GroupTopic> subscriptions = others.stream()
                 .flatMap(other ->
-                        GroupState.read(other, group -> !ResourceNames.isSystemGroup(group)).subscriptions().stream())
+                        GroupsOnBroker.read(other, group -> !ResourceNames.isSystemGroup(group)).subscriptions().stream())
                 .filter(subscription -> !isReturning || topics.containsKey(subscription.topic()))
                 .collect(Collectors.toSet());
         TopicExtension.prepare(

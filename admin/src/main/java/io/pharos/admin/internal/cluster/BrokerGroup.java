@@ -23,12 +23,12 @@ public record BrokerGroup(
         List<Replica> replicas,
         @Nullable Integer featureLevel,
         @NotInJson List<String> readOnlyAt) {
-    public Verdict sends() {
-        return Verdict.ofSends(this);
+    public Availability sends() {
+        return Availability.ofSends(this);
     }
 
-    public Verdict reads() {
-        return Verdict.ofReads(this);
+    public Availability reads() {
+        return Availability.ofReads(this);
     }
 
     /** The master, if it is registered. */

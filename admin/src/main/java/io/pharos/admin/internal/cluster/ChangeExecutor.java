@@ -105,7 +105,7 @@ public final class ChangeExecutor {
         for (BrokerGroup group : ClusterSnapshot.read(survey.members(), false).groups()) {
             if (names.contains(group.name())
                     && !group.controllers().isEmpty()
-                    && group.sends().status() == Verdict.Status.TOO_FEW_REPLICAS) {
+                    && group.sends().status() == Availability.Status.TOO_FEW_REPLICAS) {
                 throw new AdminException(
                         AdminException.Kind.UNREACHABLE,
                         "nothing was changed, because " + group.name() + " "

@@ -6,8 +6,8 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.LiftFence;
 import io.pharos.protocol.extension.ListFences;
@@ -173,7 +173,7 @@ public final class FenceAdmin {
     public static void checkReason(String reason) {
         String problem = reason.isBlank()
                 ? "the reason must not be empty"
-                : Decision.textProblem("reason", reason, Decision.MAX_REASON);
+                : FenceDecision.textProblem("reason", reason, FenceDecision.MAX_REASON);
         if (problem != null) {
             throw AdminException.invalid(problem);
         }
@@ -193,7 +193,7 @@ public final class FenceAdmin {
                 "Apache RocketMQ's name server can only stop writes to a whole broker, without expiry");
     }
 
-    private static Fence fence(String nameServer, Decision decision) {
+    private static Fence fence(String nameServer, FenceDecision decision) {
         FenceKey key = decision.key();
         Long expires = decision.expiresAtMillis();
         return new Fence(

@@ -29,10 +29,10 @@ final class GroupMerge {
     private final String name;
     private final Map<String, String> actual;
     private final @Nullable GroupRecord last;
-    private final Function<String, Usage> usage;
+    private final Function<String, GroupUse> usage;
 
     /** {@code declared} has {@link GroupFields}. {@code usage} is asked only if the record does not decide. */
-    GroupMerge(Map<String, String> declared, GroupConfig group, Function<String, Usage> usage) {
+    GroupMerge(Map<String, String> declared, GroupConfig group, Function<String, GroupUse> usage) {
         this.declared = declared;
         this.usage = usage;
         name = group.name();
@@ -84,7 +84,7 @@ final class GroupMerge {
             return !actual.containsKey(BASE);
         }
         boolean isPause = field.equals(GroupFields.ofAttribute(GroupPause.ATTRIBUTE));
-        return value.equals(ORDERS.get(field)) || (!isSet(field) && !isPause) || usage.apply(name) != Usage.USED;
+        return value.equals(ORDERS.get(field)) || (!isSet(field) && !isPause) || usage.apply(name) != GroupUse.USED;
     }
 
     private boolean isSet(String field) {
@@ -94,13 +94,13 @@ final class GroupMerge {
     /** A promoted lane that becomes a lane again loses the other messages to a base group that nobody runs any more. */
     private boolean mayBecomeLaneOf(String base) {
         if (last == null) {
-            Usage own = usage.apply(name);
-            return own == Usage.MISSING || (own == Usage.UNUSED && usage.apply(base) != Usage.MISSING);
+            GroupUse own = usage.apply(name);
+            return own == GroupUse.MISSING || (own == GroupUse.UNUSED && usage.apply(base) != GroupUse.MISSING);
         }
         boolean isPromoted =
                 base.equals(last.declared().getOrDefault(BASE, last.earlier().get(BASE)));
-        Usage ofBase = usage.apply(base);
-        return ofBase == Usage.USED || (ofBase != Usage.MISSING && (!isPromoted || usage.apply(name) == Usage.UNUSED));
+        GroupUse ofBase = usage.apply(base);
+        return ofBase == GroupUse.USED || (ofBase != GroupUse.MISSING && (!isPromoted || usage.apply(name) == GroupUse.UNUSED));
     }
 
     /** The declared values that the group does not have after the change. */

@@ -14,38 +14,38 @@ import java.util.Map;
 final class GroupUsage {
     private final AdminClient client;
     private final Scope scope;
-    private final Map<String, Usage> known = new HashMap<>();
+    private final Map<String, GroupUse> known = new HashMap<>();
 
     GroupUsage(AdminClient client, Scope scope) {
         this.client = client;
         this.scope = scope;
     }
 
-    Usage of(String group) {
+    GroupUse of(String group) {
         return known.computeIfAbsent(group, this::read);
     }
 
-    private Usage read(String group) {
-        Survey<Usage> found =
+    private GroupUse read(String group) {
+        Survey<GroupUse> found =
                 Survey.of(client, scope, broker -> on(broker, group)).ignoringNameServers();
-        if (found.value().containsValue(Usage.USED) || hasRetryTopic(group)) {
-            return Usage.USED;
+        if (found.value().containsValue(GroupUse.USED) || hasRetryTopic(group)) {
+            return GroupUse.USED;
         }
         if (!found.failures().stream().allMatch(Outcome::isDenial)) {
-            return Usage.UNCERTAIN;
+            return GroupUse.UNCERTAIN;
         }
-        return found.failures().isEmpty() && !found.value().containsValue(Usage.UNUSED) ? Usage.MISSING : Usage.UNUSED;
+        return found.failures().isEmpty() && !found.value().containsValue(GroupUse.UNUSED) ? GroupUse.MISSING : GroupUse.UNUSED;
     }
 
-    private static Usage on(BrokerClient broker, String group) {
+    private static GroupUse on(BrokerClient broker, String group) {
         if (!broker.groupsFor(group).containsKey(group)) {
-            return Usage.MISSING;
+            return GroupUse.MISSING;
         }
         boolean hasOffsets = broker.lag(group, null)
                 .map(queues -> queues.stream().anyMatch(queue -> queue.offset() >= 0))
                 .orElseGet(() -> broker.offsets().entries().keySet().stream()
                         .anyMatch(reader -> reader.group().equals(group)));
-        return hasOffsets ? Usage.USED : Usage.UNUSED;
+        return hasOffsets ? GroupUse.USED : GroupUse.UNUSED;
     }
 
     /** A consumer's first heartbeat creates it. Its route needs no right, so it also serves a user who may only consume. */

@@ -3,6 +3,7 @@ package io.pharos.admin.internal.doctor;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.cluster.Availability;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.BrokerRuntime;
@@ -16,7 +17,6 @@ import io.pharos.admin.internal.cluster.Report;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Survey;
-import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.admin.internal.order.SlotProblem;
 import io.pharos.admin.internal.rpc.AdminClient;
@@ -221,13 +221,13 @@ public final class Doctor {
         // A fence has a finding of its own.
         boolean isFenced = cluster.fences().stream().anyMatch(fence -> fence.isOn(name, null));
         if (report != null
-                && group.sends().status() == Verdict.Status.STOPPED
+                && group.sends().status() == Availability.Status.STOPPED
                 && !(isFenced && Permissions.canWrite(report.permission()))) {
             String remedy = new ApacheFence(report.config().values()).isSet()
                     ? ReplicationChecks.finishMigration(name)
                     : undrain(name);
             findings.add(new Finding(Check.STOP_WRITE, name, group.sends().reason(), remedy));
-        } else if (group.reads().status() == Verdict.Status.STOPPED) {
+        } else if (group.reads().status() == Availability.Status.STOPPED) {
             findings.add(new Finding(
                     Check.STOP_WRITE,
                     name,

@@ -2,9 +2,9 @@ package io.pharos.admin.internal.doctor;
 
 import static java.util.Objects.requireNonNull;
 
-import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.catchup.CatchUp;
 import io.pharos.admin.internal.catchup.Conflicts;
+import io.pharos.admin.internal.catchup.Readmission;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ClusterSnapshot;
@@ -89,7 +89,7 @@ final class DriftChecks {
         String problem = "is running, but lacks changes from after its drain or removal"
                 + (group.hasMaster() ? "" : ", so the name servers refuse it");
         try {
-            BrokerClient master = Admission.target(roster, name);
+            BrokerClient master = Readmission.target(roster, name);
             List<String> steps = CatchUp.of(roster, master, Set.of()).steps();
             return new Finding(
                     Finding.Check.DRIFT,

@@ -3,11 +3,11 @@ package io.pharos.admin.internal.doctor;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.pharos.admin.internal.cluster.Availability;
 import io.pharos.admin.internal.cluster.BrokerGroup;
 import io.pharos.admin.internal.cluster.ControllerAdmin;
 import io.pharos.admin.internal.cluster.LogSummary;
 import io.pharos.admin.internal.cluster.Replica;
-import io.pharos.admin.internal.cluster.Verdict;
 import io.pharos.admin.internal.doctor.Finding.Check;
 import io.pharos.protocol.internal.migration.ApacheFence;
 import io.pharos.protocol.internal.replication.Build;
@@ -47,8 +47,8 @@ final class ReplicationChecks {
             }
         }
         for (BrokerGroup group : groups) {
-            Verdict sends = group.sends();
-            if (sends.status() == Verdict.Status.GROUP_DOWN) {
+            Availability sends = group.sends();
+            if (sends.status() == Availability.Status.GROUP_DOWN) {
                 findings.add(new Finding(Check.GROUP_DOWN, group.name(), sends.reason(), group.remedyWhenDown()));
             }
             if (!group.hasRegisteredReplica() || !group.isReplicated()) {
@@ -58,7 +58,7 @@ final class ReplicationChecks {
                     .filter(finding -> group.controllers().stream().noneMatch(lacksAlias));
             noLeader.ifPresent(findings::add);
             findings.addAll(missingMembers(group));
-            if (sends.status() == Verdict.Status.NO_MASTER) {
+            if (sends.status() == Availability.Status.NO_MASTER) {
                 findings.add(noMaster(group, noLeader.isEmpty()));
             } else {
                 syncStateSet(group).ifPresent(findings::add);
@@ -135,7 +135,7 @@ final class ReplicationChecks {
     private static Optional<Finding> syncStateSet(BrokerGroup group) {
         Long minimum = group.minInSyncReplicas();
         long live = group.runningInSync();
-        boolean isRejecting = group.sends().status() == Verdict.Status.TOO_FEW_REPLICAS;
+        boolean isRejecting = group.sends().status() == Availability.Status.TOO_FEW_REPLICAS;
         if (minimum == null || (live > minimum && !isRejecting)) {
             return Optional.empty();
         }

@@ -8,7 +8,7 @@ import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.Permissions;
 import io.pharos.admin.internal.cluster.QueueRange;
 import io.pharos.admin.internal.cluster.ResourceNames;
-import io.pharos.admin.internal.group.GroupState;
+import io.pharos.admin.internal.group.GroupsOnBroker;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.route.TopicConfig;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import java.util.TreeMap;
 record BrokerSnapshot(
         KeyValues config,
         BrokerRuntime runtime,
-        GroupState groups,
+        GroupsOnBroker groups,
         boolean indexed,
         Map<String, TopicConfig> topics,
         Map<String, List<QueueRange>> queues) {
@@ -40,7 +40,7 @@ record BrokerSnapshot(
     static BrokerSnapshot read(BrokerClient broker) {
         KeyValues config = broker.config();
         BrokerRuntime runtime = broker.runtime();
-        GroupState groups = GroupState.read(broker, group -> !ResourceNames.isSystemGroup(group));
+        GroupsOnBroker groups = GroupsOnBroker.read(broker, group -> !ResourceNames.isSystemGroup(group));
         boolean indexed = broker.runtime().stats().number("dispatchBehindBytes") <= 0;
         Map<String, TopicConfig> topics = broker.topics();
         Map<String, Integer> counts = new TreeMap<>();

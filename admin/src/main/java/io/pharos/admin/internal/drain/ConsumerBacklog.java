@@ -8,7 +8,7 @@ import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.drain.Blocker.Kind;
 import io.pharos.admin.internal.group.GroupPauses;
-import io.pharos.admin.internal.group.GroupState;
+import io.pharos.admin.internal.group.GroupsOnBroker;
 import io.pharos.admin.internal.message.DeadLetters;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Partial;
@@ -65,7 +65,7 @@ final class ConsumerBacklog {
     List<Blocker> find(
             Roster members, BrokerSnapshot snapshot, Map<String, List<QueueRange>> queues, List<String> warnings) {
         deadLetters.clear();
-        GroupState groups = snapshot.groups();
+        GroupsOnBroker groups = snapshot.groups();
         List<Blocker> blockers = new ArrayList<>(readPeers(members));
         Map<String, Set<String>> groupsByTopic = new HashMap<>();
         Stream.concat(
@@ -143,7 +143,7 @@ final class ConsumerBacklog {
     }
 
     private Optional<Blocker> groupLag(BrokerSnapshot snapshot, GroupTopic key, List<QueueRange> ranges) {
-        GroupState groups = snapshot.groups();
+        GroupsOnBroker groups = snapshot.groups();
         Map<Integer, Long> offsets = groups.offsets().entries().getOrDefault(key, Map.of());
         TopicConfig topic = snapshot.topics().get(key.topic());
         List<QueueRange> configured = topic == null

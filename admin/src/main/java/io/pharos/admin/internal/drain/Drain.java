@@ -193,7 +193,7 @@ public final class Drain {
         List<Blocker> blockers = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         BrokerSnapshot snapshot;
-        RouteSnapshot routes;
+        DrainRoutes routes;
         List<String> candidates;
         isUndone = false;
         try {
@@ -204,7 +204,7 @@ public final class Drain {
                     && previous.isReadOnly()
                     && !snapshot.isReadOnly()
                     && previous.runtime().bootMillis() == snapshot.runtime().bootMillis();
-            routes = RouteSnapshot.read(broker, snapshot.topics().keySet());
+            routes = DrainRoutes.read(broker, snapshot.topics().keySet());
             candidates = snapshot.isReadOnly() ? stopWrite.writableCandidates(members, snapshot) : List.of();
             blockers.addAll(findBlockers(members, snapshot, routes, warnings));
             if (snapshot.runtime().supportsDrain()) {
@@ -320,7 +320,7 @@ public final class Drain {
     }
 
     private List<Blocker> findBlockers(
-            Roster members, BrokerSnapshot snapshot, RouteSnapshot routes, List<String> warnings) {
+            Roster members, BrokerSnapshot snapshot, DrainRoutes routes, List<String> warnings) {
         BrokerSnapshot before = previous;
         previous = snapshot;
         NewMessages added = new NewMessages(Set.of(), false);
@@ -360,7 +360,7 @@ public final class Drain {
     }
 
     /** Why a producer might still write. */
-    private List<Blocker> writers(BrokerSnapshot snapshot, RouteSnapshot routes) {
+    private List<Blocker> writers(BrokerSnapshot snapshot, DrainRoutes routes) {
         List<Blocker> blockers = new ArrayList<>();
         routes.writable()
                 .failures()

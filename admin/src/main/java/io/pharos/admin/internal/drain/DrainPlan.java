@@ -40,7 +40,7 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
 
     private static DrainPlan check(BrokerClient broker, boolean isForGood) {
         Map<String, TopicConfig> topics = broker.topics();
-        RouteSnapshot routes = RouteSnapshot.read(broker, topics.keySet());
+        DrainRoutes routes = DrainRoutes.read(broker, topics.keySet());
         if (routes.writable().value().isEmpty()) {
             routes.writable().requireComplete();
         }
@@ -96,7 +96,7 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
     }
 
     /** Describes the writable user topics that no other broker accepts. */
-    static Optional<String> orphans(BrokerRef broker, Map<String, TopicConfig> topics, RouteSnapshot routes) {
+    static Optional<String> orphans(BrokerRef broker, Map<String, TopicConfig> topics, DrainRoutes routes) {
         List<String> orphans = topics.values().stream()
                 .filter(topic -> Permissions.canWrite(topic.permission()) && topic.writeQueues() > 0)
                 .map(TopicConfig::name)

@@ -105,7 +105,7 @@ final class Handover {
      * @param producersGone whether the quiet period is over. Until then, a recall on Apache RocketMQ could also cancel a
      *     message that was sent after the copy
      */
-    List<String> run(BrokerSnapshot snapshot, RouteSnapshot routes, boolean producersGone) {
+    List<String> run(BrokerSnapshot snapshot, DrainRoutes routes, boolean producersGone) {
         long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
         retryTargets = new RetryTargets(source);
         targetLevels.clear();
@@ -138,7 +138,7 @@ final class Handover {
         return problems;
     }
 
-    private void movePopRetries(long nowMillis, RouteSnapshot routes) {
+    private void movePopRetries(long nowMillis, DrainRoutes routes) {
         long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
         List<ListPopRetries.Retry> retries = popRetries.movable(nowMillis + MIN_DELAY.toMillis());
         copiedRetries.keySet().retainAll(Set.copyOf(retries));
@@ -151,7 +151,7 @@ final class Handover {
         throwIfSet(failure);
     }
 
-    private void movePopRetry(ListPopRetries.Retry retry, long nowMillis, RouteSnapshot routes) {
+    private void movePopRetry(ListPopRetries.Retry retry, long nowMillis, DrainRoutes routes) {
         for (MessageRecord record :
                 new QueueCursor(source, retry.topic(), retry.queueId(), retry.offset(), retry.offset() + 1).next()) {
             String origin = PopRetries.originOf(retry, record);
@@ -182,7 +182,7 @@ final class Handover {
         }
     }
 
-    private static List<BrokerRef> candidatesFor(String topic, MessageRecord record, RouteSnapshot routes) {
+    private static List<BrokerRef> candidatesFor(String topic, MessageRecord record, DrainRoutes routes) {
         List<BrokerRef> candidates = new ArrayList<>(routes.alternatives(topic));
         Collections.rotate(candidates, (int) record.queueOffset());
         return candidates;
@@ -220,7 +220,7 @@ final class Handover {
                 .findFirst();
     }
 
-    private void moveApacheTimers(BrokerSnapshot snapshot, RouteSnapshot routes) {
+    private void moveApacheTimers(BrokerSnapshot snapshot, DrainRoutes routes) {
         long deadline = clock.monotonicNanos() + TIME_SLICE.toNanos();
         List<ApacheTimerQueue.Timer> timers =
                 new ArrayList<>(apacheTimers.dueAfter(snapshot.runtime().nowMillis() + MIN_DELAY.toMillis()));
@@ -247,7 +247,7 @@ final class Handover {
         throwIfSet(failure);
     }
 
-    private void moveApacheTimer(ApacheTimerQueue.Timer timer, BrokerSnapshot snapshot, RouteSnapshot routes) {
+    private void moveApacheTimer(ApacheTimerQueue.Timer timer, BrokerSnapshot snapshot, DrainRoutes routes) {
         List<MessageRecord> records = apacheTimers.read(timer);
         if (records.stream().anyMatch(record -> ResourceNames.isSystemTopic(realTopic(record), source.ref()))) {
             throw AdminException.rejected(
@@ -261,7 +261,7 @@ final class Handover {
         records.forEach(record -> copied.remove(record.physicalOffset()));
     }
 
-    private void copyTimer(MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes) {
+    private void copyTimer(MessageRecord record, long dueMillis, Duration remaining, DrainRoutes routes) {
         copy(record, dueMillis, remaining, routes, false);
         moved.incrementAndGet();
         copied.add(record.physicalOffset());
@@ -292,7 +292,7 @@ final class Handover {
         return requireNonNullElse(MessageProperties.get(record.properties(), MessageProperties.REAL_TOPIC), "");
     }
 
-    private void moveTimers(long nowMillis, RouteSnapshot routes, long deadlineNanos) {
+    private void moveTimers(long nowMillis, DrainRoutes routes, long deadlineNanos) {
         // If releasing is not possible, fail before making copies that every attempt would repeat.
         source.call(new RemoveTimers(List.of()));
         TimerKey earliest = new TimerKey(nowMillis + MIN_DELAY.toMillis(), 0);
@@ -322,7 +322,7 @@ final class Handover {
         throwIfSet(failure);
     }
 
-    private void moveLevel(DelayQueue queue, RouteSnapshot routes, long deadlineNanos) {
+    private void moveLevel(DelayQueue queue, DrainRoutes routes, long deadlineNanos) {
         BrokerRuntime runtime = source.runtime();
         long readNanos = clock.monotonicNanos();
         long next = Math.max(queue.start(), runtime.delayOffset(queue.level()));
@@ -367,7 +367,7 @@ final class Handover {
 
     /** Returns the delay of the copy's level; null if the copy has the due time. */
     private @Nullable Duration copy(
-            MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes, boolean mayUseLevel) {
+            MessageRecord record, long dueMillis, Duration remaining, DrainRoutes routes, boolean mayUseLevel) {
         Sent sent = unverified.get(record.physicalOffset());
         if (sent == null) {
             sent = send(record, dueMillis, remaining, routes, mayUseLevel);
@@ -379,7 +379,7 @@ final class Handover {
     }
 
     private Sent send(
-            MessageRecord record, long dueMillis, Duration remaining, RouteSnapshot routes, boolean mayUseLevel) {
+            MessageRecord record, long dueMillis, Duration remaining, DrainRoutes routes, boolean mayUseLevel) {
         String topic = realTopic(record);
         String origin = MessageProperties.get(record.properties(), MessageProperties.RETRY_TOPIC);
         if (topic.startsWith(Names.RETRY) && origin != null) {
@@ -415,7 +415,7 @@ final class Handover {
 
     /** Empty for a retry that may keep its topic. One that has the form of Apache RocketMQ's pops cannot be sent there. */
     private Optional<Resender.Copy> sendPopRetry(
-            MessageRecord record, String origin, long dueMillis, Duration remaining, RouteSnapshot routes) {
+            MessageRecord record, String origin, long dueMillis, Duration remaining, DrainRoutes routes) {
         String topic = realTopic(record);
         String name = topic.substring(Names.RETRY.length());
         boolean hasPopForm = (name.endsWith("_" + origin) || name.endsWith("+" + origin))
@@ -443,7 +443,7 @@ final class Handover {
                 : Optional.empty();
     }
 
-    private boolean mayMisplace(String group, RouteSnapshot routes) {
+    private boolean mayMisplace(String group, DrainRoutes routes) {
         return routes.alternatives(Names.RETRY + group).stream()
                 .anyMatch(candidate -> retryTargets.isApache(new BrokerClient(source.client(), candidate), group));
     }

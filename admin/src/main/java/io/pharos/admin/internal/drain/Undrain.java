@@ -1,7 +1,7 @@
 package io.pharos.admin.internal.drain;
 
-import io.pharos.admin.internal.catchup.Admission;
 import io.pharos.admin.internal.catchup.CatchUp;
+import io.pharos.admin.internal.catchup.Readmission;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.GroupNotes;
 import io.pharos.admin.internal.cluster.Roster;
@@ -19,7 +19,7 @@ public record Undrain(Roster members, BrokerClient broker, Optional<CatchUp> cat
 
     /** Changes nothing. */
     public static Undrain plan(Roster members, String nameOrAddress) {
-        BrokerClient broker = Admission.target(members, nameOrAddress);
+        BrokerClient broker = Readmission.target(members, nameOrAddress);
         return new Undrain(members, broker, CatchUp.ofReturn(members, broker));
     }
 

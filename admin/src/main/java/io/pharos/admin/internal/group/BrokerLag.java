@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param ageMillis by group, that of its oldest unconsumed message, if the broker reports it
  */
 record BrokerLag(Map<String, List<QueueLag>> owed, Map<String, List<QueueLag>> left, Map<String, Long> ageMillis) {
-    static BrokerLag read(BrokerClient broker, GroupState state) {
+    static BrokerLag read(BrokerClient broker, GroupsOnBroker state) {
         // One request shows whether the broker knows it.
         String first = state.groups().stream().findFirst().orElse(null);
         Optional<Reported> probe = first == null ? Optional.empty() : query(broker, first);
@@ -92,7 +92,7 @@ record BrokerLag(Map<String, List<QueueLag>> owed, Map<String, List<QueueLag>> l
                 .toList();
     }
 
-    private static Map<String, List<QueueLag>> fromOffsets(BrokerClient broker, GroupState state) {
+    private static Map<String, List<QueueLag>> fromOffsets(BrokerClient broker, GroupsOnBroker state) {
         AdminClient client = broker.client();
         Set<GroupTopic> subscriptions = state.subscriptions();
         Map<String, TopicConfig> topics =

@@ -96,7 +96,7 @@ public final class GroupAdmin {
             @Nullable Long ageMillis) {}
 
     private record BrokerView(
-            GroupState state,
+            GroupsOnBroker state,
             BrokerLag lag,
             Map<String, OptionalLong> liteLag,
             Map<String, List<GroupFinding>> findings,
@@ -333,7 +333,7 @@ public final class GroupAdmin {
                         .toList())
                 .map(listed -> view(
                         broker,
-                        GroupState.of(broker, listed),
+                        GroupsOnBroker.of(broker, listed),
                         BrokerLag.ofTopics(broker, listed),
                         listed.stream()
                                 .filter(ListGroupLags.Group::hasFindings)
@@ -343,11 +343,11 @@ public final class GroupAdmin {
     }
 
     private BrokerView view(BrokerClient broker, Predicate<String> selected) {
-        GroupState state = GroupState.read(broker, selected);
+        GroupsOnBroker state = GroupsOnBroker.read(broker, selected);
         return view(broker, state, BrokerLag.read(broker, state), group -> true);
     }
 
-    private BrokerView view(BrokerClient broker, GroupState state, BrokerLag lag, Predicate<String> mayHaveFindings) {
+    private BrokerView view(BrokerClient broker, GroupsOnBroker state, BrokerLag lag, Predicate<String> mayHaveFindings) {
         PopMembers pops = PopMembers.read(broker);
         Set<String> popping = Set.copyOf(pops.activeGroups());
         List<String> running = state.groups().stream()
@@ -367,7 +367,7 @@ public final class GroupAdmin {
     }
 
     /** A lite group has no offsets in queues. The broker counts its lag by the parent topic that it is bound to, so the lag is unknown to a user without Get on that. */
-    private static Map<String, OptionalLong> liteLag(BrokerClient broker, GroupState state) {
+    private static Map<String, OptionalLong> liteLag(BrokerClient broker, GroupsOnBroker state) {
         Map<String, OptionalLong> lag = new HashMap<>();
         for (String parent : Set.copyOf(state.liteParents().values())) {
             try {

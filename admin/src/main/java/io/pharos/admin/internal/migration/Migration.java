@@ -41,7 +41,7 @@ public final class Migration {
     private static final int MAX_NAMES = 20;
 
     private final AdminClient client;
-    private final Members members;
+    private final RegisteredReplicas members;
     private final Duration popTimeout;
     private final boolean force;
     private final List<String> warnings = new ArrayList<>();
@@ -64,7 +64,7 @@ public final class Migration {
         this.client = client;
         this.popTimeout = popTimeout;
         this.force = force;
-        members = Members.find(client, broker);
+        members = RegisteredReplicas.find(client, broker);
     }
 
     /** Changes nothing. */
@@ -92,8 +92,8 @@ public final class Migration {
 
     private void pause(BrokerClient apache, PharosReplica pharos, Consumer<String> progress) {
         try {
-            apache.updateConfig(Members.fence(apache).pause());
-            if (!Members.fence(apache).isSet()) {
+            apache.updateConfig(RegisteredReplicas.fence(apache).pause());
+            if (!RegisteredReplicas.fence(apache).isSet()) {
                 throw AdminException.rejected("the Apache RocketMQ master ignored the update that pauses it");
             }
             progress.accept("Paused sends and reads at " + apache.ref().address() + ".");
@@ -170,7 +170,7 @@ public final class Migration {
     }
 
     private static void retire(BrokerClient apache) {
-        ApacheFence fence = Members.fence(apache);
+        ApacheFence fence = RegisteredReplicas.fence(apache);
         if (!fence.isSet()) {
             throw AdminException.rejected("an abort or a restart has ended the pause of the Apache RocketMQ master");
         }

@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param force whether the operator knows that a Pharos broker that does not respond has nothing that the master lacks
  */
-record MigrationAbort(Members members, boolean force) {
+record MigrationAbort(RegisteredReplicas members, boolean force) {
     /** Returns whether a migration had begun. */
     boolean run() {
         if (hasTakenOver()) {
@@ -28,7 +28,7 @@ record MigrationAbort(Members members, boolean force) {
                     + members.masters().size() + " running Apache RocketMQ masters; start the one that was migrated");
         }
         BrokerClient apache = members.masters().get(0);
-        if (Members.fence(apache).isSet()
+        if (RegisteredReplicas.fence(apache).isSet()
                 && !force
                 && (members.pharos().isEmpty() || !members.failures().isEmpty())) {
             throw AdminException.rejected("refused, and nothing was changed: a server or the Pharos broker of "
@@ -41,7 +41,7 @@ record MigrationAbort(Members members, boolean force) {
 
     /** Returns whether the master was paused. */
     boolean lift(BrokerClient apache) {
-        ApacheFence fence = Members.fence(apache);
+        ApacheFence fence = RegisteredReplicas.fence(apache);
         if (!fence.isSet()) {
             return false;
         }

@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 final class MigrationCheck {
     private static final Duration CATCH_UP = Duration.ofSeconds(30);
 
-    private final Members members;
+    private final RegisteredReplicas members;
     private final Duration popTimeout;
     private final Findings findings = new Findings();
 
-    MigrationCheck(Members members, Duration popTimeout) {
+    MigrationCheck(RegisteredReplicas members, Duration popTimeout) {
         this.members = members;
         this.popTimeout = popTimeout;
     }
@@ -49,8 +49,8 @@ final class MigrationCheck {
     private MigrationPlan plan(List<BrokerClient> pharos, boolean finished) {
         return new MigrationPlan(
                 members.name(),
-                Members.addresses(members.masters()).stream().findFirst().orElse(null),
-                Members.addresses(pharos).stream().findFirst().orElse(null),
+                RegisteredReplicas.addresses(members.masters()).stream().findFirst().orElse(null),
+                RegisteredReplicas.addresses(pharos).stream().findFirst().orElse(null),
                 finished,
                 findings.problems(),
                 findings.losses(),
@@ -65,12 +65,12 @@ final class MigrationCheck {
             }
         }
         List<BrokerClient> active = members.masters().stream()
-                .filter(master -> !Members.fence(master).isSet())
+                .filter(master -> !RegisteredReplicas.fence(master).isSet())
                 .toList();
         Findings.add(
                 findings.problems(),
                 "a Pharos broker is the master, but Apache RocketMQ accepts sends too",
-                Members.addresses(active),
+                RegisteredReplicas.addresses(active),
                 "stop one of them");
     }
 
@@ -92,8 +92,8 @@ final class MigrationCheck {
             problems.add(members.name() + " has no Pharos slave; start 'pharos broker' with brokerName="
                     + members.name() + ", brokerRole=SLAVE and an unused brokerId");
         }
-        List<String> others = new ArrayList<>(Members.addresses(members.apacheSlaves()));
-        Members.addresses(members.pharos()).stream().skip(1).forEach(others::add);
+        List<String> others = new ArrayList<>(RegisteredReplicas.addresses(members.apacheSlaves()));
+        RegisteredReplicas.addresses(members.pharos()).stream().skip(1).forEach(others::add);
         Findings.add(
                 problems,
                 "other slaves, whose logs would diverge from the new master's",

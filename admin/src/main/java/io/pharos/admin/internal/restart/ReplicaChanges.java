@@ -41,7 +41,7 @@ public record ReplicaChanges(AdminClient client, Waiter waiter, String group) {
             remove(id);
         }
         waiter.report("removed replica " + id + " of " + group);
-        new Masters(client, waiter).spread();
+        new MasterMover(client, waiter).spread();
         removalOf(cluster, id).end();
     }
 
@@ -51,7 +51,7 @@ public record ReplicaChanges(AdminClient client, Waiter waiter, String group) {
         Stopping stopping = new Stopping(client, cluster.nameServers(), waiter, server);
         if (replica.up()) {
             Server current = stopping.acquire(false);
-            new Masters(client, waiter).moveAway(server);
+            new MasterMover(client, waiter).moveAway(server);
             if (action != null) {
                 stopping.perform(action, current);
             }

@@ -199,7 +199,7 @@ public final class RollingRestart {
                     restart(index);
                 }
             }
-            new Masters(client, waiter).spread();
+            new MasterMover(client, waiter).spread();
             waiter.until(() -> new KeyMoves(client)
                     .stepToReturn(Set.of())
                     .flatMap(topic -> Refusal.forNow("the keys of topic " + topic + " are returning")));
@@ -227,7 +227,7 @@ public final class RollingRestart {
             }
             boolean isFenced = stopWrites(server);
             stopping.acquire(options.force());
-            new Masters(client, waiter).moveAway(server);
+            new MasterMover(client, waiter).moveAway(server);
             String current = runOf(server);
             String before = current.equals(Runs.DOWN) && !step.run().isEmpty() ? step.run() : current;
             if (before.equals(Runs.DOWN) && options.action() == null) {
@@ -286,7 +286,7 @@ public final class RollingRestart {
     private void moveMasters() throws InterruptedException {
         for (Step step : status.steps()) {
             if (!step.done() && step.server().role() == Server.Role.MASTER) {
-                new Masters(client, waiter).moveAway(step.server());
+                new MasterMover(client, waiter).moveAway(step.server());
             }
         }
     }

@@ -2,8 +2,8 @@ package io.pharos.admin.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.admin.internal.cluster.Availability.Status;
 import io.pharos.admin.internal.cluster.GroupSources.Registered;
-import io.pharos.admin.internal.cluster.Verdict.Status;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.frame.ResponseCode;

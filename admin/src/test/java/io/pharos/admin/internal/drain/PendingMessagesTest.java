@@ -8,7 +8,7 @@ import io.pharos.admin.internal.cluster.BrokerRuntime;
 import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.OffsetTable;
 import io.pharos.admin.internal.cluster.QueueRange;
-import io.pharos.admin.internal.group.GroupState;
+import io.pharos.admin.internal.group.GroupsOnBroker;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.base.Clock;
@@ -28,7 +28,7 @@ class PendingMessagesTest {
         BrokerSnapshot pharos = new BrokerSnapshot(
                 new KeyValues(address, new TreeMap<>(Map.of("messageDelayLevel", "1s"))),
                 new BrokerRuntime(new KeyValues(address, new TreeMap<>(stats))),
-                new GroupState(Set.of(), Map.of(), new OffsetTable(Map.of()), Map.of(), Set.of(), Set.of()),
+                new GroupsOnBroker(Set.of(), Map.of(), new OffsetTable(Map.of()), Map.of(), Set.of(), Set.of()),
                 true,
                 Map.of(),
                 Map.of(BrokerSnapshot.REVIVE_PREFIX + "lab", List.of(new QueueRange(0, 10))));

@@ -28,7 +28,7 @@ class SuccessorTest {
 
     @Test
     void masterRoleDoesNotMoveToAFullDisk() {
-        assertThat(Masters.nextMove(List.of(group("a", Set.of(2)), group("b", Set.of(2)))))
+        assertThat(MasterMover.nextMove(List.of(group("a", Set.of(2)), group("b", Set.of(2)))))
                 .map(move -> move.to().id())
                 .contains(3L);
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.pharos.admin.internal.recovery.Recovery;
 import io.pharos.admin.internal.recovery.RecoveryStep;
+import io.pharos.admin.internal.recovery.RecoverySteps;
 import io.pharos.app.fixture.ManualPage;
 import io.pharos.app.fixture.ReplicaRig;
 import io.pharos.protocol.internal.controller.ResetController;
@@ -222,7 +222,7 @@ class RecoveryProceduresTest {
 
         // The command is interrupted after its first step.
         await().ignoreExceptions().untilAsserted(() -> {
-            RecoveryStep first = new Recovery(rig.admin(), "b", 3L).next().get(0);
+            RecoveryStep first = new RecoverySteps(rig.admin(), "b", 3L).next().get(0);
             assertThat(first.kind()).isEqualTo(RecoveryStep.Kind.ELECT);
             first.action().run();
         });

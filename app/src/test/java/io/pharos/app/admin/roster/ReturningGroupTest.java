@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.admin.internal.access.BrokerUsers;
-import io.pharos.admin.internal.catchup.Admission;
+import io.pharos.admin.internal.catchup.Readmission;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ClusterCatalog;
 import io.pharos.admin.internal.cluster.Replica;
@@ -79,7 +79,7 @@ class ReturningGroupTest {
         cluster.launchBroker(
                 "b", Stream.concat(Stream.of(SERVERS), Stream.of(settings)).toArray(String[]::new));
         await().until(() -> Roster.read(a.client()).refused().stream().anyMatch(broker -> broker.id() == 0));
-        b = Admission.target(Roster.read(a.client()), "b");
+        b = Readmission.target(Roster.read(a.client()), "b");
     }
 
     @Test

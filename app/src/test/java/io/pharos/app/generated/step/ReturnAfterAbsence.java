@@ -1,7 +1,7 @@
 package io.pharos.app.generated.step;
 
 import io.pharos.admin.internal.access.NameCleanup;
-import io.pharos.admin.internal.catchup.Admission;
+import io.pharos.admin.internal.catchup.Readmission;
 import io.pharos.admin.internal.cluster.ConfigAdmin;
 import io.pharos.admin.internal.cluster.Roster;
 import io.pharos.admin.internal.cluster.Scope;
@@ -93,7 +93,7 @@ public record ReturnAfterAbsence(String topic, Change change) implements Step {
                 world.admin(),
                 Patience.LONG,
                 roster -> roster.isOutdated(BROKER) || roster.registered().contains(BROKER));
-        MembershipSteps.add(world, members, Admission.target(members, BROKER));
+        MembershipSteps.add(world, members, Readmission.target(members, BROKER));
         for (Topic each : world.model.topics()) {
             // A consumer group gets no offsets in the topics that a refused broker group has kept.
             if (members.isOutdated(BROKER) && each.brokers().contains(BROKER)) {

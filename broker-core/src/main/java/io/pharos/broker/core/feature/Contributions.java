@@ -11,10 +11,10 @@ import io.pharos.broker.core.role.MasterService;
 import io.pharos.broker.core.statelog.StateComponent;
 import io.pharos.broker.core.statelog.WayBack;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Gate;
 import io.pharos.remoting.Interceptor;
 import io.pharos.remoting.RemotingObserver;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.config.ConfigKey;
@@ -45,7 +45,7 @@ public interface Contributions {
     void authentication(BiFunction<RequestDescriptor<?>, @Nullable Gate, @Nullable Gate> gates);
 
     /** Serves requests through the finished pipeline. Usable once the state is restored. */
-    Supplier<Dispatcher> dispatcher();
+    Supplier<RequestDispatcher> dispatcher();
 
     /** Adds a stage to the sends that it declares to concern it. */
     void sendStage(SendStage stage);

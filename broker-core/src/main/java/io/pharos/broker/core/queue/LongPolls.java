@@ -30,7 +30,7 @@ public final class LongPolls implements ArrivalListener {
     private final Map<QueueName, List<LongPoll>> queues = new ConcurrentHashMap<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicBoolean started = new AtomicBoolean();
-    private final ExtensionPoint<ReadLimits> limits = new ExtensionPoint<>(ReadLimits.class);
+    private final ExtensionPoint<ReadRateLimits> limits = new ExtensionPoint<>(ReadRateLimits.class);
     private final ExtensionPoint<PausedGroups> paused = new ExtensionPoint<>(PausedGroups.class);
     private volatile boolean released;
 
@@ -49,12 +49,12 @@ public final class LongPolls implements ArrivalListener {
     }
 
     /** Where the quota feature adds the rates of consumer groups. */
-    public ExtensionPoint<ReadLimits> limitsPoint() {
+    public ExtensionPoint<ReadRateLimits> limitsPoint() {
         return limits;
     }
 
-    public ReadLimits limits() {
-        return limits.orElse(ReadLimits.NONE);
+    public ReadRateLimits limits() {
+        return limits.orElse(ReadRateLimits.NONE);
     }
 
     public ExtensionPoint<PausedGroups> pausedPoint() {

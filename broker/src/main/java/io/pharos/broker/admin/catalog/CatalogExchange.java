@@ -41,9 +41,9 @@ final class CatalogExchange {
     private final CatalogSources sources;
     private final Catalog catalog;
     private final ClusterDirectory directory;
-    private final ClusterView view;
+    private final RosterView view;
     private final PeerMasters peers;
-    private final Backlog backlog;
+    private final PendingEntries backlog;
     private final BrokerTables tables;
     private final ChangeNotes notes;
     private final EarlierRecords records;
@@ -90,19 +90,19 @@ final class CatalogExchange {
         TIMER
     }
 
-    CatalogExchange(ClusterDirectory directory, PeerMasters peers, Recorder recorder, BrokerTables tables) {
+    CatalogExchange(ClusterDirectory directory, PeerMasters peers, ChangeRecorder recorder, BrokerTables tables) {
         this.directory = directory;
         this.peers = peers;
         this.tables = tables;
         sources = directory.sources();
         catalog = recorder.catalog();
-        view = new ClusterView(directory);
+        view = new RosterView(directory);
         notes = new ChangeNotes(sources.self(), recorder);
         records = new EarlierRecords(directory, peers, recorder, tables);
         served = new ServedNames(sources.storeDirectory());
         copied = new CopiedMessages(sources, tables, served);
         removals = new RemovalCheck(sources.self(), served, notes);
-        backlog = new Backlog(sources.self(), recorder, this::wasServedSince);
+        backlog = new PendingEntries(sources.self(), recorder, this::wasServedSince);
         removed = new RemovedSources(sources.self(), recorder, backlog);
         apache = new ApacheRuns(sources.storeDirectory());
         if (sources.storage().isFromApache()) {
@@ -208,7 +208,7 @@ final class CatalogExchange {
             view.lost();
         }
         if (view.isForeign()) {
-            status = new CatalogStatus(status.withheld(), Set.of(), List.of(ClusterView.FOREIGN_STORE), List.of());
+            status = new CatalogStatus(status.withheld(), Set.of(), List.of(RosterView.FOREIGN_STORE), List.of());
             return;
         }
         isAlone = listing.hasAny() && masters.isEmpty() && catalog.latest() == 0;
@@ -288,7 +288,7 @@ final class CatalogExchange {
     }
 
     private boolean isCovered(String group, Collection<String> reached) {
-        return reached.contains(group) || (peers.isPaused(group) && !Members.isStoredFollower(catalog, group));
+        return reached.contains(group) || (peers.isPaused(group) && !CatalogMembers.isStoredFollower(catalog, group));
     }
 
     /** Returns the masters that have responded. The changes of a store that the roster has not confirmed are not fetched. */
@@ -307,7 +307,7 @@ final class CatalogExchange {
                 .map(Page::ids)
                 .filter(each -> !each.isEmpty())
                 .toList();
-        if (Members.idsOf(catalog).isEmpty() && ids.stream().anyMatch(each -> Collections.disjoint(each, ids.get(0)))) {
+        if (CatalogMembers.idsOf(catalog).isEmpty() && ids.stream().anyMatch(each -> Collections.disjoint(each, ids.get(0)))) {
             // Adopting the catalogs of two clusters would merge them.
             return new TreeMap<>();
         }
@@ -421,7 +421,7 @@ final class CatalogExchange {
         }
         // The operator may have admitted the group with its data before it started.
         backlog.apply(
-                own == null || repeatsRemovals ? 0 : awaitsOperator ? Backlog.UNDECIDED : keptUntilMillis(own),
+                own == null || repeatsRemovals ? 0 : awaitsOperator ? PendingEntries.UNDECIDED : keptUntilMillis(own),
                 () -> sources.isMaster() && !directory.calls().isStopped());
         matchNotes();
         roster.values().removeIf(group -> group.state() != RosterEntry.State.MEMBER);
@@ -505,7 +505,7 @@ final class CatalogExchange {
         }
         status = next;
         lacksDefaultRetention =
-                backlog.has(Backlog.DEFAULT_RETENTION) || doubted().anyMatch(Backlog.DEFAULT_RETENTION::equals);
+                backlog.has(PendingEntries.DEFAULT_RETENTION) || doubted().anyMatch(PendingEntries.DEFAULT_RETENTION::equals);
         closed = next.withheld();
     }
 }

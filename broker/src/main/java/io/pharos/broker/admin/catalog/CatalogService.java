@@ -69,7 +69,7 @@ public final class CatalogService implements StoreIdentity.Listener {
     private final CatalogSources sources;
     private final Executor worker;
     private final Catalog catalog = new Catalog();
-    private final Members members = new Members(catalog);
+    private final CatalogMembers members = new CatalogMembers(catalog);
     private final BackgroundJob job = new BackgroundJob("catalog exchange");
     private final Calls calls;
     private final BrokerTables tables;
@@ -92,7 +92,7 @@ public final class CatalogService implements StoreIdentity.Listener {
         ClusterDirectory directory = new ClusterDirectory(sources, calls);
         tables = new BrokerTables(sources, directory::deleteOwnRoute);
         ChangeLog log = sources.storage().state().changesOf(catalog);
-        Recorder recorder = new Recorder(catalog, tables, entry -> commit(log, entry));
+        ChangeRecorder recorder = new ChangeRecorder(catalog, tables, entry -> commit(log, entry));
         peers = new PeerMasters(sources, calls, members, catalog);
         tagged = new TaggedRequests(sources, tables, recorder, members);
         exchange = new CatalogExchange(directory, peers, recorder, tables);
@@ -250,7 +250,7 @@ public final class CatalogService implements StoreIdentity.Listener {
     /** Handles FETCH_CATALOG. */
     public Reply fetch(FetchCatalog request) {
         if (exchange.isForeign()) {
-            return Reply.failed(ResponseCode.SERVICE_NOT_AVAILABLE, ClusterView.FOREIGN_STORE);
+            return Reply.failed(ResponseCode.SERVICE_NOT_AVAILABLE, RosterView.FOREIGN_STORE);
         }
         if (request.follows() && Names.brokerNameProblem(request.from()) == null) {
             members.seen(request.from(), true);
@@ -279,7 +279,7 @@ public final class CatalogService implements StoreIdentity.Listener {
         return synced.thenApplyAsync(
                 done -> Reply.ok(new GetCatalogStatus.Status(
                                 sources.isEnabled(),
-                                Members.idsOf(catalog),
+                                CatalogMembers.idsOf(catalog),
                                 exchange.nextMillis(),
                                 catalog.digest(),
                                 members.followers(),
@@ -304,7 +304,7 @@ public final class CatalogService implements StoreIdentity.Listener {
                             && entry.groupsIn(Entry.EXCLUDED).contains(self)) {
                         excluded.add(entry.key().name());
                     } else if (!entry.groupsIn(Entry.GROUPS).contains(self)
-                            && Members.hasFollowedAt(catalog, self, placed)) {
+                            && CatalogMembers.hasFollowedAt(catalog, self, placed)) {
                         later.add(entry.key().name());
                     }
                 });

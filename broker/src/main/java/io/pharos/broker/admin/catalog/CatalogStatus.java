@@ -41,7 +41,7 @@ record CatalogStatus(Set<Key> withheld, Set<String> topicsToKeep, List<String> p
     }
 
     /** {@code others} are the problems that concern no subject. */
-    static CatalogStatus of(Backlog backlog, boolean mayApply, Lacking lacking, List<String> others) {
+    static CatalogStatus of(PendingEntries backlog, boolean mayApply, Lacking lacking, List<String> others) {
         Set<Key> keys = new HashSet<>(backlog.withheld(mayApply));
         List<Key> toKeep = backlog.retentions().collect(Collectors.toCollection(ArrayList::new));
         List<Conflict> conflicts = backlog.conflicts();

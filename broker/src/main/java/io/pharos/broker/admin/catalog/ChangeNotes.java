@@ -25,7 +25,7 @@ final class ChangeNotes {
     /** Each deletion waits for the name servers' disks, and the broker refuses the noted names until its round has ended. */
     private static final int MAX_DELETIONS_PER_ROUND = 50;
 
-    private final Recorder recorder;
+    private final ChangeRecorder recorder;
     private final String namespace;
     private final NavigableMap<String, Long> notes = new TreeMap<>();
 
@@ -39,7 +39,7 @@ final class ChangeNotes {
     /** A change that another group has recorded, and that this group has neither fetched nor got from a further command. */
     record Missing(Key user, UserChange change, String note) {}
 
-    ChangeNotes(String self, Recorder recorder) {
+    ChangeNotes(String self, ChangeRecorder recorder) {
         this.recorder = recorder;
         namespace = NoteKeys.changed(self);
     }

@@ -28,7 +28,7 @@ final class EarlierRecords {
 
     private final ClusterDirectory directory;
     private final PeerMasters peers;
-    private final Recorder recorder;
+    private final ChangeRecorder recorder;
     private final BrokerTables tables;
     private final String namespace;
 
@@ -36,7 +36,7 @@ final class EarlierRecords {
     private List<Key> subjects = List.of();
     private boolean isLoaded;
 
-    EarlierRecords(ClusterDirectory directory, PeerMasters peers, Recorder recorder, BrokerTables tables) {
+    EarlierRecords(ClusterDirectory directory, PeerMasters peers, ChangeRecorder recorder, BrokerTables tables) {
         this.directory = directory;
         this.peers = peers;
         this.recorder = recorder;
@@ -51,11 +51,11 @@ final class EarlierRecords {
     }
 
     /** The current values of the subjects that another broker has records of. */
-    static List<Offer> valuesFor(BrokerTables tables, String records) {
+    static List<OfferedEntry> valuesFor(BrokerTables tables, String records) {
         Set<String> keys = Set.copyOf(List.of(records.split(" ", -1)));
         return tables.keys()
                 .filter(key -> keys.contains(recordOf(key)))
-                .map(key -> new Offer(Entry.empty(key), tables.export(key)))
+                .map(key -> new OfferedEntry(Entry.empty(key), tables.export(key)))
                 .toList();
     }
 
@@ -125,13 +125,13 @@ final class EarlierRecords {
         keys.removeIf(key -> !isOpen(key));
         for (Key key : keys) {
             long millis = records.getOrDefault(recordOf(key), 0L);
-            List<Offer> offers = new ArrayList<>();
+            List<OfferedEntry> offers = new ArrayList<>();
             pages.forEach((address, page) -> {
                 if (othersRecords.getOrDefault(address, Map.of()).getOrDefault(recordOf(key), 0L) < millis) {
                     offers.add(page.offers().stream()
                             .filter(offer -> offer.entry().key().equals(key))
                             .findAny()
-                            .orElse(new Offer(Entry.empty(key), null)));
+                            .orElse(new OfferedEntry(Entry.empty(key), null)));
                 }
             });
             try {
@@ -152,8 +152,8 @@ final class EarlierRecords {
     }
 
     /** Returns whether the record is of no further use. */
-    private boolean settle(Key key, long millis, List<Offer> offers, boolean areAll) {
-        if (offers.stream().anyMatch(new Offer(Entry.empty(key), tables.export(key))::agreesWith)) {
+    private boolean settle(Key key, long millis, List<OfferedEntry> offers, boolean areAll) {
+        if (offers.stream().anyMatch(new OfferedEntry(Entry.empty(key), tables.export(key))::agreesWith)) {
             return true;
         } else if (!areAll) {
             return false;

@@ -17,17 +17,17 @@ import java.util.Set;
  *
  * @param nextBucket where the next page starts; 0 if this is the last
  */
-record Page(List<String> ids, long digest, long latest, int nextBucket, List<Offer> offers) {
+record Page(List<String> ids, long digest, long latest, int nextBucket, List<OfferedEntry> offers) {
     private static final int TARGET_BYTES = 1 << 20;
 
-    static Page of(Catalog catalog, int nextBucket, List<Offer> offers) {
-        return new Page(Members.idsOf(catalog), catalog.digest(), catalog.latest(), nextBucket, offers);
+    static Page of(Catalog catalog, int nextBucket, List<OfferedEntry> offers) {
+        return new Page(CatalogMembers.idsOf(catalog), catalog.digest(), catalog.latest(), nextBucket, offers);
     }
 
     /** The entries of the buckets in which another catalog differs, without some subjects. */
     static Page ofDifferences(Catalog catalog, Tables tables, long[] theirs, int firstBucket, Set<Key> omitted) {
         long[] own = catalog.digests();
-        List<Offer> offers = new ArrayList<>();
+        List<OfferedEntry> offers = new ArrayList<>();
         Encoder measured = new Encoder();
         int bucket = firstBucket;
         for (; bucket < Catalog.BUCKETS && measured.size() < TARGET_BYTES; bucket++) {
@@ -36,7 +36,7 @@ record Page(List<String> ids, long digest, long latest, int nextBucket, List<Off
                     continue;
                 }
                 // In this order, the values are never older than the entry.
-                Offer offer = new Offer(catalog.get(key), tables.export(key));
+                OfferedEntry offer = new OfferedEntry(catalog.get(key), tables.export(key));
                 offer.write(measured);
                 offers.add(offer);
             }
@@ -46,7 +46,7 @@ record Page(List<String> ids, long digest, long latest, int nextBucket, List<Off
 
     /** Whether it comes from another cluster of the same name. */
     boolean isForeignTo(Catalog catalog) {
-        List<String> own = Members.idsOf(catalog);
+        List<String> own = CatalogMembers.idsOf(catalog);
         return !own.isEmpty() && !ids.isEmpty() && Collections.disjoint(own, ids);
     }
 
@@ -62,7 +62,7 @@ record Page(List<String> ids, long digest, long latest, int nextBucket, List<Off
 
     static Page decode(ByteBuffer body) {
         Decoder in = new Decoder(body);
-        return new Page(in.list(in::text), in.int64(), in.int64(), (int) in.number(), in.list(() -> Offer.read(in)));
+        return new Page(in.list(in::text), in.int64(), in.int64(), (int) in.number(), in.list(() -> OfferedEntry.read(in)));
     }
 
     static String formatDigests(long[] digests) {

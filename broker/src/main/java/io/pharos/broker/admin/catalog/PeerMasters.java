@@ -45,7 +45,7 @@ final class PeerMasters {
 
     private final CatalogSources sources;
     private final Calls calls;
-    private final Members members;
+    private final CatalogMembers members;
     private final Catalog catalog;
     private final SecureRandom random = new SecureRandom();
     private final long run = random.nextLong() >>> 1;
@@ -55,7 +55,7 @@ final class PeerMasters {
     /** It ends when the group has another master, as after a migration. */
     private record Pause(String address, long nanos, boolean isForeign, String reason) {}
 
-    PeerMasters(CatalogSources sources, Calls calls, Members members, Catalog catalog) {
+    PeerMasters(CatalogSources sources, Calls calls, CatalogMembers members, Catalog catalog) {
         this.sources = sources;
         this.calls = calls;
         this.members = members;

@@ -19,12 +19,12 @@ final class RemovedSources {
     private static final Logger LOG = LoggerFactory.getLogger(RemovedSources.class);
 
     private final String self;
-    private final Recorder recorder;
-    private final Backlog backlog;
+    private final ChangeRecorder recorder;
+    private final PendingEntries backlog;
     private final List<Entry> ended = new ArrayList<>();
     private Map<String, Long> stamps = Map.of();
 
-    RemovedSources(String self, Recorder recorder, Backlog backlog) {
+    RemovedSources(String self, ChangeRecorder recorder, PendingEntries backlog) {
         this.self = self;
         this.recorder = recorder;
         this.backlog = backlog;
@@ -53,7 +53,7 @@ final class RemovedSources {
     }
 
     /** Passes an offer on to the backlog, unless it has ended with the removal of its source. */
-    void add(String source, Offer offer) {
+    void add(String source, OfferedEntry offer) {
         Entry entry = offer.entry();
         long lacking = entry.latestBeyond(recorder.catalog().get(entry.key()));
         if (!List.of(CatalogKind.USER, CatalogKind.CLUSTER).contains(entry.key().kind())

@@ -52,8 +52,8 @@ final class TaggedRequests {
 
     private final CatalogSources sources;
     private final BrokerTables tables;
-    private final Recorder recorder;
-    private final Members members;
+    private final ChangeRecorder recorder;
+    private final CatalogMembers members;
     private final MemoryAccount memory;
     private final OwnerCounts byCreator = new OwnerCounts();
     private final TableLimit limit;
@@ -61,7 +61,7 @@ final class TaggedRequests {
     /** The request to serve, and the fields that it sets in each of its subjects. */
     private record Edit(Request request, List<Key> keys, Set<String> fields) {}
 
-    TaggedRequests(CatalogSources sources, BrokerTables tables, Recorder recorder, Members members) {
+    TaggedRequests(CatalogSources sources, BrokerTables tables, ChangeRecorder recorder, CatalogMembers members) {
         this.sources = sources;
         this.tables = tables;
         this.recorder = recorder;
@@ -243,7 +243,7 @@ final class TaggedRequests {
             return new Edit(
                     requested.equals(before) ? ConfigFields.request(key, base, requested) : request,
                     List.of(key),
-                    Recorder.differences(base, requested));
+                    ChangeRecorder.differences(base, requested));
         }
         Set<String> fields =
                 named.stream().filter(name -> !name.startsWith("~")).collect(Collectors.toSet());

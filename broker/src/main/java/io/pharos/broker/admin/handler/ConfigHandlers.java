@@ -3,7 +3,7 @@ package io.pharos.broker.admin.handler;
 import static io.pharos.remoting.Handler.answering;
 
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.core.settings.GroupSettings;
+import io.pharos.broker.core.settings.ReplicatedSettings;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Reply;
@@ -38,7 +38,7 @@ public final class ConfigHandlers {
 
     /** Creates the handlers of a broker that shares its settings with its group. Not part of the public API. */
     public ConfigHandlers(
-            ConfigStore<?> config, GroupSettings group, Supplier<CompletionStage<@Nullable Void>> registered) {
+            ConfigStore<?> config, ReplicatedSettings group, Supplier<CompletionStage<@Nullable Void>> registered) {
         this(config, group::update, registered);
     }
 

@@ -7,7 +7,7 @@ import io.pharos.base.Clock;
 import io.pharos.broker.client.session.ConsumerGroup;
 import io.pharos.broker.client.session.Member;
 import io.pharos.broker.client.session.QueueLocks;
-import io.pharos.broker.client.stats.Failures;
+import io.pharos.broker.client.stats.FailureCounts;
 import io.pharos.broker.client.stats.RecentFailures;
 import io.pharos.broker.core.feature.Contributions;
 import io.pharos.broker.core.feature.Feature;
@@ -46,11 +46,11 @@ public final class FailuresFeature implements Feature {
     private final Clock clock;
     private final Topics topics;
     private final RepairFeature repairs;
-    private final Failures counters;
+    private final FailureCounts counters;
     private final RecentFailures recent;
     private final FailingMessages failing;
 
-    public FailuresFeature(FeatureContext context, Topics topics, Failures counters, RepairFeature repairs) {
+    public FailuresFeature(FeatureContext context, Topics topics, FailureCounts counters, RepairFeature repairs) {
         this.topics = topics;
         this.counters = counters;
         this.repairs = repairs;

@@ -102,8 +102,8 @@ public final class GroupHandlers {
                     change.before() == null ? "group created" : "group changed",
                     change.after().name(),
                     Who.of(exchange),
-                    change.before() == null ? "nothing" : Differences.of(change.before(), change.after()),
-                    Differences.of(change.after(), change.before()));
+                    change.before() == null ? "nothing" : AuditedChanges.of(change.before(), change.after()),
+                    AuditedChanges.of(change.after(), change.before()));
         }
         return Reply.OK;
     }
@@ -121,7 +121,7 @@ public final class GroupHandlers {
         for (String group : names) {
             GroupConfig before = cleanOffset ? deletions.group(group) : deletions.groupKeepingOffsets(group);
             if (before != null) {
-                Audit.changed("group deleted", group, Who.of(exchange), Differences.of(before, null), "nothing");
+                Audit.changed("group deleted", group, Who.of(exchange), AuditedChanges.of(before, null), "nothing");
             }
             ConsumerGroup members = clients.group(group);
             online += members == null || !groups.mayCreate(group)

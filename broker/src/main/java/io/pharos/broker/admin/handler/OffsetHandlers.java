@@ -8,8 +8,8 @@ import io.pharos.broker.client.session.Clients;
 import io.pharos.broker.client.session.Member;
 import io.pharos.broker.state.offset.Directory;
 import io.pharos.broker.state.offset.Offsets;
-import io.pharos.broker.state.offset.Queues;
-import io.pharos.broker.state.position.Caller;
+import io.pharos.broker.state.offset.QueueLookup;
+import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.Starts;
 import io.pharos.protocol.broker.GetAllConsumerOffset;
 import io.pharos.protocol.broker.QueryConsumerOffset;
@@ -44,7 +44,7 @@ public final class OffsetHandlers {
     private static final Duration AFTER_CLIENT_TIMEOUT = Duration.ofSeconds(7);
 
     private final Offsets offsets;
-    private final Queues queues;
+    private final QueueLookup queues;
     private final Directory directory;
     private final LogLimiter logLimiter;
     private final Scheduler scheduler;
@@ -58,7 +58,7 @@ public final class OffsetHandlers {
      */
     public OffsetHandlers(
             Offsets offsets,
-            Queues queues,
+            QueueLookup queues,
             Directory directory,
             LogLimiter logLimiter,
             Scheduler scheduler,
@@ -85,7 +85,7 @@ public final class OffsetHandlers {
                         delayingErrors(() -> query(request, on.connection().id(), lookups)));
         table.onEventLoop(QueryConsumerOffset.SPEC, (request, on) -> delayingErrors(() -> query.handle(request, on)))
                 .onEventLoop(UpdateConsumerOffset.SPEC, (request, exchange) -> {
-                    Caller caller = callerOf(request, exchange);
+                    QueueCaller caller = callerOf(request, exchange);
                     return queues.isUnopened(request.topic(), request.queueId())
                                     || offsets.positions().mayBlock(caller, request.commitOffset())
                             ? CompletableFuture.supplyAsync(() -> update(request, caller, exchange), lookups)
@@ -183,19 +183,19 @@ public final class OffsetHandlers {
         return Reply.ok(new QueryConsumerOffset.Answer(offset).toExt());
     }
 
-    private Caller callerOf(UpdateConsumerOffset request, Exchange exchange) {
+    private QueueCaller callerOf(UpdateConsumerOffset request, Exchange exchange) {
         Member member =
                 clients.member(request.consumerGroup(), exchange.connection().id());
         String generation = exchange.command().ext().get(ContinuedPull.LOG_ID);
         // After a reconnect, a consumer's commit can precede its heartbeat. A tool waits for the response.
         boolean isTool =
                 member == null && generation == null && !exchange.command().isOneWay();
-        Caller.Kind ofConsumer = member == null || member.membership().isPushed() ? Caller.Kind.PUSH : Caller.Kind.POLL;
-        return new Caller(
+        QueueCaller.Kind ofConsumer = member == null || member.membership().isPushed() ? QueueCaller.Kind.PUSH : QueueCaller.Kind.POLL;
+        return new QueueCaller(
                 isTool
                                 || ContinuedPull.SEEK.equals(generation)
                                 || (member == null && ContinuedPull.DELIBERATE.equals(generation))
-                        ? Caller.Kind.TOOL
+                        ? QueueCaller.Kind.TOOL
                         : ofConsumer,
                 exchange.connection(),
                 member == null ? null : member.clientId(),
@@ -205,7 +205,7 @@ public final class OffsetHandlers {
                 request.queueId());
     }
 
-    private Reply update(UpdateConsumerOffset request, Caller caller, Exchange exchange) {
+    private Reply update(UpdateConsumerOffset request, QueueCaller caller, Exchange exchange) {
         try {
             // Clients repeat their commits one-way. One that waits for the response is the application's own.
             Reply reply = commit(request, caller, exchange.command().isOneWay());
@@ -231,7 +231,7 @@ public final class OffsetHandlers {
         }
     }
 
-    private Reply commit(UpdateConsumerOffset request, Caller caller, boolean isPeriodic) {
+    private Reply commit(UpdateConsumerOffset request, QueueCaller caller, boolean isPeriodic) {
         if (!directory.hasGroup(request.consumerGroup())) {
             throw new RequestFailed(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,

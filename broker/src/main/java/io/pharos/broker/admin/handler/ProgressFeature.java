@@ -26,7 +26,7 @@ import io.pharos.broker.state.offset.GroupLag;
 import io.pharos.broker.state.offset.LagFacts;
 import io.pharos.broker.state.offset.Offsets;
 import io.pharos.broker.state.offset.OffsetsFeature;
-import io.pharos.broker.state.offset.Queues;
+import io.pharos.broker.state.offset.QueueLookup;
 import io.pharos.broker.state.offset.Reports;
 import io.pharos.broker.state.offset.Resetter;
 import io.pharos.protocol.broker.CloneGroupOffset;
@@ -60,7 +60,7 @@ public final class ProgressFeature implements Feature {
     private final BrokerConfig config;
     private final Offsets offsets;
     private final Groups groups;
-    private final Queues queues;
+    private final QueueLookup queues;
     private final ClientsFeature clients;
     private final ResetNotices notices;
     private final OffsetsFeature offsetsFeature;

@@ -4,7 +4,7 @@ import static io.pharos.remoting.Handler.answering;
 import static io.pharos.remoting.Handler.handingOver;
 
 import io.pharos.broker.state.offset.Directory;
-import io.pharos.broker.state.offset.Queues;
+import io.pharos.broker.state.offset.QueueLookup;
 import io.pharos.broker.state.offset.Reports;
 import io.pharos.protocol.broker.GetEarliestMsgStoretime;
 import io.pharos.protocol.broker.GetMaxOffset;
@@ -21,12 +21,12 @@ import java.util.concurrent.Executor;
 
 /** Handles queries about the offset ranges of queues. None of them creates anything. */
 public final class QueueHandlers {
-    private final Queues queues;
+    private final QueueLookup queues;
     private final Directory directory;
     private final Reports reports;
 
     /** Creates the handlers. */
-    public QueueHandlers(Queues queues, Directory directory, Reports reports) {
+    public QueueHandlers(QueueLookup queues, Directory directory, Reports reports) {
         this.queues = queues;
         this.directory = directory;
         this.reports = reports;

@@ -9,8 +9,8 @@ import io.pharos.broker.core.feature.FeatureContext;
 import io.pharos.broker.core.feature.Pool;
 import io.pharos.broker.core.request.Action;
 import io.pharos.broker.core.settings.ApacheSettings;
-import io.pharos.broker.core.settings.GroupSettings;
 import io.pharos.broker.core.settings.LiveConfig;
+import io.pharos.broker.core.settings.ReplicatedSettings;
 import io.pharos.broker.core.settings.SettingsFile;
 import io.pharos.broker.core.statelog.StateLog;
 import io.pharos.broker.core.statelog.WayBack;
@@ -33,7 +33,7 @@ public final class SettingsFeature implements Feature {
 
     private final LiveConfig config;
     private final NameServers nameServers;
-    private final GroupSettings shared;
+    private final ReplicatedSettings shared;
 
     /** A copy, so that the runtime info never waits for an update. */
     private volatile List<String> changedKeys = List.of();
@@ -42,7 +42,7 @@ public final class SettingsFeature implements Feature {
             FeatureContext context, StateLog state, NameServers nameServers, ReplicationFeature replication) {
         config = context.config();
         this.nameServers = nameServers;
-        shared = new GroupSettings(
+        shared = new ReplicatedSettings(
                 config.store(), state, context.backgroundExecutor(), replication.peers(), replication::masterAddress);
     }
 

@@ -92,8 +92,8 @@ public final class TopicHandlers {
                     change.before() == null ? "topic created" : "topic changed",
                     after == null ? "" : after.name(),
                     Who.of(exchange),
-                    Differences.of(change.before(), after),
-                    Differences.of(after, change.before()));
+                    AuditedChanges.of(change.before(), after),
+                    AuditedChanges.of(after, change.before()));
         }
         return registered.get().thenApply(done -> Reply.OK);
     }
@@ -126,7 +126,7 @@ public final class TopicHandlers {
         for (String topic : names) {
             TopicConfig before = deletions.topic(topic);
             if (before != null) {
-                Audit.changed("topic deleted", topic, Who.of(exchange), Differences.of(before, null), "nothing");
+                Audit.changed("topic deleted", topic, Who.of(exchange), AuditedChanges.of(before, null), "nothing");
             }
         }
         return registered.get().thenApply(done -> Reply.OK);

@@ -1,8 +1,8 @@
 package io.pharos.broker.admin.quota;
 
 import io.pharos.base.internal.TokenBucket;
-import io.pharos.broker.core.queue.ReadLimits;
 import io.pharos.broker.core.queue.ReadPacer;
+import io.pharos.broker.core.queue.ReadRateLimits;
 import io.pharos.broker.core.queue.ReadResult;
 import io.pharos.protocol.internal.quota.GetColdDataInfo;
 import io.pharos.protocol.internal.quota.Limit;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps consumer groups within their rates. Unlike {@link ReadThrottle}, it acts at each read from a queue, and
  * shortens the read. So neither large requests nor many waiting long polls cause a burst. Thread-safe.
  */
-public final class GroupThrottle implements ReadLimits {
+public final class GroupThrottle implements ReadRateLimits {
     private final QuotaTable table;
     private final Throttling shared;
     private final Map<String, Group> groups = new ConcurrentHashMap<>();

@@ -11,7 +11,7 @@ import io.pharos.broker.core.feature.FeatureContext;
 import io.pharos.broker.core.feature.Pool;
 import io.pharos.broker.core.feature.StopStage;
 import io.pharos.broker.core.memory.MemoryPool;
-import io.pharos.broker.core.queue.ReadLimits;
+import io.pharos.broker.core.queue.ReadRateLimits;
 import io.pharos.broker.core.request.Action;
 import io.pharos.broker.core.request.CatalogConnection;
 import io.pharos.broker.core.request.RequestDescriptor;
@@ -125,7 +125,7 @@ public final class QuotaFeature implements Feature {
                                 query(GetColdDataInfo.SPEC)),
                         broker.pool(Pool.ADMIN));
         broker.stage(Stage.QUOTA, this::step);
-        broker.extend(ReadLimits.class, groupReads);
+        broker.extend(ReadRateLimits.class, groupReads);
         broker.extend(BatchQuota.class, sends::checkSends);
         broker.extend(ConnectionLimit.class, (user, connection) -> connections.admit(user, connection, false));
         broker.onConfigure(this::configure);

@@ -1,7 +1,7 @@
 package io.pharos.broker.admin.usage;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.client.stats.Failures;
+import io.pharos.broker.client.stats.FailureCounts;
 import io.pharos.broker.client.stats.Statistics;
 import io.pharos.broker.state.group.Groups;
 import io.pharos.broker.state.offset.GroupLag;
@@ -45,7 +45,7 @@ public record ActivityReport(
         long lag;
         long ageMillis;
 
-        GetActivity.Row row(String name, Failures.Counter failures) {
+        GetActivity.Row row(String name, FailureCounts.Counter failures) {
             return new GetActivity.Row(
                     name,
                     failures.incarnation(),
@@ -100,7 +100,7 @@ public record ActivityReport(
         boolean isComplete = addLag(tables);
         long nanos = clock.monotonicNanos();
         addCounters(tables);
-        Failures failures = statistics.failures();
+        FailureCounts failures = statistics.failures();
         return new GetActivity.Answer(
                 run,
                 TimeUnit.NANOSECONDS.toMillis(nanos),

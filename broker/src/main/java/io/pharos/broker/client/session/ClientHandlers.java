@@ -39,7 +39,7 @@ public final class ClientHandlers {
     private final Clients clients;
     private final QueueLocks locks;
     private final StuckQueues stuck;
-    private final Admission admission;
+    private final HeartbeatAdmission admission;
 
     /**
      * Creates the handlers.
@@ -56,7 +56,7 @@ public final class ClientHandlers {
         this.clients = clients;
         this.locks = locks;
         this.stuck = stuck;
-        admission = new Admission(clients, groups, subscribed);
+        admission = new HeartbeatAdmission(clients, groups, subscribed);
     }
 
     /**

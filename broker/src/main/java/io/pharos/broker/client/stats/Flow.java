@@ -10,7 +10,7 @@ public final class Flow {
     private static final int[] SHOWN = {1, 6, 60};
 
     private final LongAdder total = new LongAdder();
-    private final Window window = new Window(Meter.SHORT, SHOWN[SHOWN.length - 1] + 1);
+    private final SlidingWindow window = new SlidingWindow(Meter.SHORT, SHOWN[SHOWN.length - 1] + 1);
 
     void add(long amount) {
         total.add(amount);

@@ -89,7 +89,7 @@ record MessageMetrics(BrokerMetrics metrics, Statistics statistics, Topics topic
         return histogram.build();
     }
 
-    private String[] valuesOf(IncomingMessages.Series series) {
+    private String[] valuesOf(StoredMessageCounts.Series series) {
         return metrics.values(
                 series.topic(), series.type(), BrokerMetrics.isSystem(topics.isSystem(series.topic()), ""));
     }

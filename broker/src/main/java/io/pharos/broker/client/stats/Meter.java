@@ -17,9 +17,9 @@ final class Meter {
 
     private final LongAdder value = new LongAdder();
     private final LongAdder times = new LongAdder();
-    private final Window minute = new Window(SHORT, PERIODS_PER_SHORT_WINDOW + 1);
-    private final Window hour = new Window(MIDDLE, PERIODS_PER_SHORT_WINDOW + 1);
-    private final Window day = new Window(LONG, PERIODS_PER_LONG_WINDOW + 1);
+    private final SlidingWindow minute = new SlidingWindow(SHORT, PERIODS_PER_SHORT_WINDOW + 1);
+    private final SlidingWindow hour = new SlidingWindow(MIDDLE, PERIODS_PER_SHORT_WINDOW + 1);
+    private final SlidingWindow day = new SlidingWindow(LONG, PERIODS_PER_LONG_WINDOW + 1);
 
     /** Counts one event with the given amount. */
     void add(long amount) {

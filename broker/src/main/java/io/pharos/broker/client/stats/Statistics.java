@@ -40,8 +40,8 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     private final Map<TopicGroup, Traffic> groups = new ConcurrentHashMap<>();
     private final Map<TopicGroup, Meter> sentBack = new ConcurrentHashMap<>();
     private final Map<TopicGroup, LongAdder> dead = new ConcurrentHashMap<>();
-    private final IncomingMessages incoming = new IncomingMessages();
-    private final Failures failures = new Failures();
+    private final StoredMessageCounts incoming = new StoredMessageCounts();
+    private final FailureCounts failures = new FailureCounts();
     private final Meter brokerPut = new Meter();
     private final Meter brokerGet = new Meter();
     private final Throughput throughput = new Throughput(ZoneId.systemDefault());
@@ -167,7 +167,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     }
 
     /** Stored messages by topic and type. */
-    public IncomingMessages incoming() {
+    public StoredMessageCounts incoming() {
         return incoming;
     }
 
@@ -199,7 +199,7 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
     }
 
     /** The failed deliveries of each group. Not part of the public API. */
-    public Failures failures() {
+    public FailureCounts failures() {
         return failures;
     }
 

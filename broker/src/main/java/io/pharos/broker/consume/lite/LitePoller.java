@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the pops of one group in one parent. It keeps the names that may have something to deliver in an {@link Inbox}
+ * Serves the pops of one group in one parent. It keeps the names that may have something to deliver in an {@link LiteInbox}
  * for each client, so a pop never scans idle names. Runs on the loop.
  */
 final class LitePoller {
@@ -54,10 +54,10 @@ final class LitePoller {
     private final String group;
     private final String topic;
     private final boolean wildcard;
-    private final Map<String, Inbox> inboxes = new HashMap<>();
+    private final Map<String, LiteInbox> inboxes = new HashMap<>();
 
     /** The inboxes that have both polls and names. */
-    private final Set<Inbox> due = new LinkedHashSet<>();
+    private final Set<LiteInbox> due = new LinkedHashSet<>();
 
     /** Names that a pop is reading or leasing. */
     private final Set<Integer> busy = new HashSet<>();
@@ -86,7 +86,7 @@ final class LitePoller {
     }
 
     void add(LitePoll poll) {
-        Inbox inbox = inboxOf(poll.request().clientId());
+        LiteInbox inbox = inboxOf(poll.request().clientId());
         if (poll.request().awaitOnly() && inbox.waiting.size() >= MAX_AWAITING) {
             inbox.waiting.stream()
                     .filter(other -> other.request().awaitOnly()
@@ -101,9 +101,9 @@ final class LitePoller {
         }
     }
 
-    private Inbox inboxOf(String client) {
-        Inbox inbox = inboxes.computeIfAbsent(wildcard ? "" : client, same -> {
-            Inbox created = new Inbox(wildcard);
+    private LiteInbox inboxOf(String client) {
+        LiteInbox inbox = inboxes.computeIfAbsent(wildcard ? "" : client, same -> {
+            LiteInbox created = new LiteInbox(wildcard);
             synchronized (context.state()) {
                 Parent parent = context.state().view(topic);
                 (wildcard
@@ -120,7 +120,7 @@ final class LitePoller {
     }
 
     /** Delivers again what an earlier pop with the same attempt id has leased. Returns whether there is any. */
-    private boolean repeat(LitePoll poll, Inbox inbox) {
+    private boolean repeat(LitePoll poll, LiteInbox inbox) {
         long attempt = poll.attempt();
         boolean mayRepeat = attempt != 0 && (wildcard || inbox.lastAttempt == 0 || inbox.lastAttempt == attempt);
         inbox.lastAttempt = attempt;
@@ -166,7 +166,7 @@ final class LitePoller {
         List<String> clients = wildcard ? List.of("") : cursors.subscribers.clientsOf(parent.names.name(id));
         int first = clients.size() < 2 ? 0 : ThreadLocalRandom.current().nextInt(clients.size());
         for (int i = 0; i < clients.size(); i++) {
-            Inbox inbox = inboxes.get(clients.get((first + i) % clients.size()));
+            LiteInbox inbox = inboxes.get(clients.get((first + i) % clients.size()));
             if (inbox != null) {
                 inbox.add(id);
                 if (!inbox.waiting.isEmpty()) {
@@ -199,12 +199,12 @@ final class LitePoller {
     }
 
     void serveDue() {
-        List<Inbox> now = List.copyOf(due);
+        List<LiteInbox> now = List.copyOf(due);
         due.clear();
         now.forEach(this::serve);
     }
 
-    private void serve(Inbox inbox) {
+    private void serve(LiteInbox inbox) {
         while (!inbox.isEmpty() && !inbox.waiting.isEmpty() && !isPaused()) {
             LitePoll poll = inbox.waiting.remove();
             if (!poll.isWanted()) {
@@ -235,7 +235,7 @@ final class LitePoller {
         return isPaused;
     }
 
-    private @Nullable ReadPacer pacerOf(Inbox inbox) {
+    private @Nullable ReadPacer pacerOf(LiteInbox inbox) {
         if (inbox.pacer == null) {
             inbox.pacer = context.polls().limits().pacer(group, inbox, () -> {
                 try {
@@ -248,7 +248,7 @@ final class LitePoller {
         return inbox.pacer;
     }
 
-    private void serveLater(Inbox inbox) {
+    private void serveLater(LiteInbox inbox) {
         due.add(inbox);
         if (!scheduled) {
             scheduled = true;
@@ -260,7 +260,7 @@ final class LitePoller {
     }
 
     /** Returns false if the poll must wait. */
-    private boolean tryServe(LitePoll poll, Inbox inbox, LiteAllowance allowance) {
+    private boolean tryServe(LitePoll poll, LiteInbox inbox, LiteAllowance allowance) {
         List<Offer> offers = new ArrayList<>();
         try {
             LiteGroup unused = context.rules().consumer(group, topic);
@@ -279,7 +279,7 @@ final class LitePoller {
     }
 
     /** Takes offers from an inbox. For a poll that only waits, returns whether there would be any. */
-    private boolean collect(LitePoll poll, Inbox inbox, List<Offer> offers, LiteAllowance allowance) {
+    private boolean collect(LitePoll poll, LiteInbox inbox, List<Offer> offers, LiteAllowance allowance) {
         synchronized (context.state()) {
             Parent parent = context.state().view(topic);
             GroupCursors cursors = parent.view(group);
@@ -404,7 +404,7 @@ final class LitePoller {
         } else if (closed || !popped.deliveries().isEmpty()) {
             poll.result().complete(popped);
         } else {
-            Inbox inbox = inboxOf(poll.request().clientId());
+            LiteInbox inbox = inboxOf(poll.request().clientId());
             inbox.waiting.addFirst(poll);
             due.add(inbox);
         }
@@ -431,7 +431,7 @@ final class LitePoller {
         long nowNanos = context.clock().monotonicNanos();
         List<LitePoll> overdue = new ArrayList<>();
         inboxes.entrySet().removeIf(client -> {
-            Inbox inbox = client.getValue();
+            LiteInbox inbox = client.getValue();
             if (!inbox.waiting.isEmpty() && !due.contains(inbox)) {
                 inbox.usedNanos = nowNanos;
                 inbox.waiting.removeIf(poll -> poll.isOverdue(nowNanos) && overdue.add(poll));
@@ -457,7 +457,7 @@ final class LitePoller {
     /** Ends all waiting polls, and holds no more. */
     void close() {
         closed = true;
-        List<Inbox> all = List.copyOf(inboxes.values());
+        List<LiteInbox> all = List.copyOf(inboxes.values());
         inboxes.clear();
         due.clear();
         all.forEach(inbox -> inbox.waiting.forEach(poll -> poll.result().complete(LitePopped.NOTHING)));

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a group may read past a cut, by the latest {@link Verdict}, and knows who waits. Thread-safe; never blocks. */
+/** Decides whether a group may read past a cut, by the latest {@link BarrierDecision}, and knows who waits. Thread-safe; never blocks. */
 public final class Barriers {
     /** A wait ends if no reader has asked for this long. */
     private static final Duration WAIT_MEMORY = Duration.ofSeconds(30);
@@ -38,7 +38,7 @@ public final class Barriers {
     private final Clock clock;
 
     /** Only of the groups that have yet to pass a barrier, or that have stuck keys. */
-    private final Map<Reader, Verdict> verdicts = new ConcurrentHashMap<>();
+    private final Map<Reader, BarrierDecision> verdicts = new ConcurrentHashMap<>();
 
     private final Map<Barrier, Waiting> waiting = new ConcurrentHashMap<>();
 
@@ -90,7 +90,7 @@ public final class Barriers {
 
     /** The same for a reader that cannot leave out single keys, and so stops before all messages that may have held ones. */
     long limitInQueueOrder(GroupQueue queue, long from, long to) {
-        Verdict verdict = verdicts.get(new Reader(queue.topic(), queue.group()));
+        BarrierDecision verdict = verdicts.get(new Reader(queue.topic(), queue.group()));
         long limit = limit(queue, from, to);
         return verdict == null
                 ? limit
@@ -99,9 +99,9 @@ public final class Barriers {
 
     /** A closed barrier is watched from now on. If a reader waits for it, here or at a peer, it is checked often. */
     private boolean isOpen(GroupQueue queue, Cut cut, boolean isAwaited) {
-        Verdict verdict = verdicts.computeIfAbsent(
+        BarrierDecision verdict = verdicts.computeIfAbsent(
                 new Reader(queue.topic(), queue.group()),
-                reader -> new Verdict(table, KnownProgress.none(reader.topic, reader.group)));
+                reader -> new BarrierDecision(table, KnownProgress.none(reader.topic, reader.group)));
         if (verdict.opens(new Place(ownName, queue.queueId()), cut.version())) {
             return true;
         }
@@ -178,8 +178,8 @@ public final class Barriers {
             Stream<StuckKey> named,
             Predicate<String> isAbsent) {
         Reader reader = new Reader(topic, group);
-        Verdict before = requireNonNullElse(verdicts.get(reader), new Verdict(table, KnownProgress.none(topic, group)));
-        Verdict next = new Verdict(
+        BarrierDecision before = requireNonNullElse(verdicts.get(reader), new BarrierDecision(table, KnownProgress.none(topic, group)));
+        BarrierDecision next = new BarrierDecision(
                 table,
                 before.progress().with(fresh, named, key -> isReleased(topic, key)),
                 fresh.stream().map(KnownProgress.Report::broker).collect(Collectors.toSet()),
@@ -218,7 +218,7 @@ public final class Barriers {
             resets.put(reader, clock.monotonicNanos());
             verdicts.computeIfPresent(
                     reader,
-                    (same, verdict) -> new Verdict(table, verdict.progress().afterReset()));
+                    (same, verdict) -> new BarrierDecision(table, verdict.progress().afterReset()));
         }
     }
 
@@ -238,12 +238,12 @@ public final class Barriers {
     /** Null if a group holds back no key. */
     @Nullable
     HeldKeys heldKeys(String topic, String group) {
-        Verdict verdict = verdicts.isEmpty() ? null : verdicts.get(new Reader(topic, group));
+        BarrierDecision verdict = verdicts.isEmpty() ? null : verdicts.get(new Reader(topic, group));
         return verdict == null || verdict.heldFrom().isEmpty() ? null : verdict;
     }
 
     List<StuckKey> stuckKeys(String topic, String group) {
-        Verdict verdict = verdicts.get(new Reader(topic, group));
+        BarrierDecision verdict = verdicts.get(new Reader(topic, group));
         return verdict == null ? List.of() : verdict.progress().stuck();
     }
 
@@ -255,20 +255,20 @@ public final class Barriers {
     List<KnownProgress> known() {
         verdicts.keySet().removeIf(reader -> table.of(reader.topic).isEmpty());
         return verdicts.values().stream()
-                .map(Verdict::progress)
+                .map(BarrierDecision::progress)
                 .sorted(Comparator.comparing(KnownProgress::topic).thenComparing(KnownProgress::group))
                 .toList();
     }
 
     void restore(List<KnownProgress> stored) {
         stored.forEach(
-                progress -> verdicts.put(new Reader(progress.topic(), progress.group()), new Verdict(table, progress)));
+                progress -> verdicts.put(new Reader(progress.topic(), progress.group()), new BarrierDecision(table, progress)));
     }
 
     List<GetSlots.Wait> waitsIn(String topic) {
         List<GetSlots.Wait> waits = new ArrayList<>();
         waiting.forEach((barrier, wait) -> {
-            Verdict verdict = barrier.queue.topic().equals(topic) ? verdicts.get(barrier.reader()) : null;
+            BarrierDecision verdict = barrier.queue.topic().equals(topic) ? verdicts.get(barrier.reader()) : null;
             int id = barrier.queue.queueId();
             if (verdict != null && verdict.responds(ownName)) {
                 verdict.unfinishedSource(new Place(ownName, id), barrier.version)
@@ -276,7 +276,7 @@ public final class Barriers {
             }
         });
         holdingSince.forEach((reader, since) -> {
-            Verdict verdict = reader.topic.equals(topic) ? verdicts.get(reader) : null;
+            BarrierDecision verdict = reader.topic.equals(topic) ? verdicts.get(reader) : null;
             if (verdict != null && verdict.responds(ownName)) {
                 verdict.heldKeys()
                         .collect(Collectors.groupingBy(key -> new Place(key.broker(), key.queueId())))
@@ -286,7 +286,7 @@ public final class Barriers {
         return waits;
     }
 
-    private GetSlots.Wait describe(Verdict verdict, int queueId, Place source, long since, @Nullable Integer keys) {
+    private GetSlots.Wait describe(BarrierDecision verdict, int queueId, Place source, long since, @Nullable Integer keys) {
         return new GetSlots.Wait(
                 verdict.progress().group(),
                 queueId,

@@ -1,8 +1,8 @@
 package io.pharos.broker.consume.order;
 
 import io.pharos.broker.state.cluster.ClusterClient;
-import io.pharos.protocol.extension.Decision;
 import io.pharos.protocol.extension.DecisionList;
+import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.ListFences;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
@@ -112,7 +112,7 @@ public record SlotPeers(ClusterClient cluster, String ownName) {
 
     private static boolean hasFence(DecisionList fences, String broker, String topic) {
         return fences.decisions().stream()
-                .map(Decision::key)
+                .map(FenceDecision::key)
                 .anyMatch(key -> key.brokerName().equals(broker)
                         && (key.isBroker() || key.topic().equals(topic)));
     }

@@ -32,7 +32,7 @@ final class KeyIndexes {
     private final long heapBytes;
     private final MemoryAccount memory;
     private final AtomicLong bytes = new AtomicLong();
-    private final Map<GroupTopic, KeyIndex> indexes = new ConcurrentHashMap<>();
+    private final Map<GroupTopic, PendingKeys> indexes = new ConcurrentHashMap<>();
 
     KeyIndexes(PopState state, PopRules rules, Clock clock, MemoryBudget budget) {
         this.state = state;
@@ -77,15 +77,15 @@ final class KeyIndexes {
 
     /** Null if the group has no current index. */
     @Nullable
-    KeyIndex find(GroupTopic key) {
-        KeyIndex index = indexes.get(key);
+    PendingKeys find(GroupTopic key) {
+        PendingKeys index = indexes.get(key);
         return index != null && index.isCurrent(state) ? index : null;
     }
 
     /** The index for a poller; null if a queue has no pop state yet. */
     @Nullable
-    KeyIndex open(GroupTopic key, List<GroupQueue> queues, KeyRule rule, Runnable wakeUp) {
-        KeyIndex index = find(key);
+    PendingKeys open(GroupTopic key, List<GroupQueue> queues, KeyRule rule, Runnable wakeUp) {
+        PendingKeys index = find(key);
         if (index == null || !index.rule.equals(rule) || !index.covers(queues)) {
             index = replace(key, queues, rule);
         }
@@ -95,7 +95,7 @@ final class KeyIndexes {
         return index;
     }
 
-    private @Nullable KeyIndex replace(GroupTopic key, List<GroupQueue> queues, KeyRule rule) {
+    private @Nullable PendingKeys replace(GroupTopic key, List<GroupQueue> queues, KeyRule rule) {
         rules.requireLevel();
         List<PopQueue> states = queues.stream()
                 .flatMap(queue -> Stream.ofNullable(state.find(queue)))
@@ -108,7 +108,7 @@ final class KeyIndexes {
                 return null;
             }
             long nowNanos = clock.monotonicNanos();
-            KeyIndex index = new KeyIndex(rule, queues, states, new SplittableRandom(nowNanos).nextLong());
+            PendingKeys index = new PendingKeys(rule, queues, states, new SplittableRandom(nowNanos).nextLong());
             index.usedBy(() -> {}, nowNanos);
             return index;
         });
@@ -118,7 +118,7 @@ final class KeyIndexes {
      * Whether an index may read further. One that has nothing to deliver may use twice what it leaves of three eighths of the
      * heap. One that only looks for further keys has half of that.
      */
-    boolean hasRoom(KeyIndex index) {
+    boolean hasRoom(PendingKeys index) {
         long own = index.countBytes(bytes);
         long waiting = index.turns.waiting();
         boolean isBlocked = index.turns.available() == 0;
@@ -138,7 +138,7 @@ final class KeyIndexes {
     }
 
     long fullIndexes() {
-        return indexes.values().stream().filter(KeyIndex::isFull).count();
+        return indexes.values().stream().filter(PendingKeys::isFull).count();
     }
 
     /** Frees the indexes that are no longer used. */
@@ -150,7 +150,7 @@ final class KeyIndexes {
 
     /** Frees the index of a group that pops without one. */
     void discard(GroupTopic key) {
-        KeyIndex index = indexes.get(key);
+        PendingKeys index = indexes.get(key);
         if (index != null) {
             removeIf(index::equals);
         }
@@ -160,7 +160,7 @@ final class KeyIndexes {
         removeIf(index -> true);
     }
 
-    private void removeIf(Predicate<KeyIndex> which) {
+    private void removeIf(Predicate<PendingKeys> which) {
         for (GroupTopic key : indexes.keySet()) {
             indexes.computeIfPresent(key, (same, index) -> {
                 if (!which.test(index)) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * One queue of a {@link KeyIndex}, with the keys of the next unfinished messages that were read from it. As the filter of
+ * One queue of a {@link PendingKeys}, with the keys of the next unfinished messages that were read from it. As the filter of
  * that read it selects nothing, so no message is copied. Only the running poller changes it.
  */
 final class KeyQueue implements TagFilter, RecordFilter {

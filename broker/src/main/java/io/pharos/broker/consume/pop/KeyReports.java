@@ -48,8 +48,8 @@ public final class KeyReports {
     public GetBlockedKeys.Answer describe(GetBlockedKeys request, boolean isPulled) {
         GroupTopic subscription = new GroupTopic(request.group(), request.topic());
         PopMode mode = PopMode.of(context.rules().settingsOf(request.group()));
-        KeyIndex current = context.keys().find(subscription);
-        KeyIndex index = current != null && mode.keyProperty().equals(current.rule.property()) ? current : null;
+        PendingKeys current = context.keys().find(subscription);
+        PendingKeys index = current != null && mode.keyProperty().equals(current.rule.property()) ? current : null;
         Search search = new Search(request.key(), mode.keyProperty(), index);
         if (mode.hasKeys()) {
             context.state().forEach((name, queue) -> {
@@ -73,7 +73,7 @@ public final class KeyReports {
 
     /** A key whose messages wait, if no key of the group can take a turn. May wait for the disk. */
     public Optional<GetBlockedKeys.Key> keyAtLimit(String group, String topic) {
-        KeyIndex index = context.keys().find(new GroupTopic(group, topic));
+        PendingKeys index = context.keys().find(new GroupTopic(group, topic));
         return index == null || index.turns.available() > 0
                 ? Optional.empty()
                 : describe(new GetBlockedKeys(group, topic, null), false).keys().stream()
@@ -98,7 +98,7 @@ public final class KeyReports {
         if (queue == null) {
             return -1;
         }
-        KeyIndex index = context.keys().find(name.groupTopic());
+        PendingKeys index = context.keys().find(name.groupTopic());
         boolean inOrder = index == null
                 ? queue.isPoppedInOrder()
                 : index.rule.ordersQueues() && index.rule.textOf(record) == null;
@@ -120,10 +120,10 @@ public final class KeyReports {
     private final class Search {
         private final @Nullable String wanted;
         private final String property;
-        private final @Nullable KeyIndex index;
+        private final @Nullable PendingKeys index;
         private final Map<Long, GetBlockedKeys.Key> byLogOffset = new TreeMap<>();
 
-        Search(@Nullable String wanted, String property, @Nullable KeyIndex index) {
+        Search(@Nullable String wanted, String property, @Nullable PendingKeys index) {
             this.wanted = wanted;
             this.property = property;
             this.index = index;
@@ -148,7 +148,7 @@ public final class KeyReports {
 
         /** The index knows the hashes of most leases, so that a key with many of them costs one read. */
         private LongPredicate needsRead(GroupQueue name) {
-            KeyIndex known = index;
+            PendingKeys known = index;
             KeyQueue queue = known == null
                     ? null
                     : known.queues.stream()

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Extends a {@link KeyIndex} for one attempt of a pop, by a bounded amount of work. It merges the queues in the order of the
+ * Extends a {@link PendingKeys} for one attempt of a pop, by a bounded amount of work. It merges the queues in the order of the
  * log, so a key keeps its order even if its messages are in several queues. Not thread-safe.
  */
 final class KeyScan {
@@ -28,13 +28,13 @@ final class KeyScan {
 
     private final PopContext context;
     private final PopPlan plan;
-    private final KeyIndex index;
+    private final PendingKeys index;
     private long messagesLeft;
     private long bytesLeft = MAX_BYTES;
     private int merged;
     private boolean needsDisk;
 
-    KeyScan(PopContext context, PopPlan plan, KeyIndex index) {
+    KeyScan(PopContext context, PopPlan plan, PendingKeys index) {
         this.context = context;
         this.plan = plan;
         this.index = index;
@@ -42,7 +42,7 @@ final class KeyScan {
     }
 
     /** Whether the index lacks a message that its queues have. */
-    static boolean hasUnread(PopContext context, KeyIndex index) throws IOException {
+    static boolean hasUnread(PopContext context, PendingKeys index) throws IOException {
         for (KeyQueue queue : index.queues) {
             if (queue.buffered() > 0 || queue.nextToRead() < endOf(context, queue)) {
                 return true;

@@ -26,7 +26,7 @@ final class KeySelection {
 
     private final PopContext context;
     private final PopPlan plan;
-    private final KeyIndex index;
+    private final PendingKeys index;
     private final Map<KeyQueue, List<Long>> skipped = new LinkedHashMap<>();
 
     /** The admitted messages that are being read, in the order of their queues and offsets. */
@@ -37,14 +37,14 @@ final class KeySelection {
     /** The messages that turns have added to the plan. */
     private final List<Long> heads = new ArrayList<>();
 
-    KeySelection(PopContext context, PopPlan plan, KeyIndex index) {
+    KeySelection(PopContext context, PopPlan plan, PendingKeys index) {
         this.context = context;
         this.plan = plan;
         this.index = index;
     }
 
     /** Whether a pop may find a message. */
-    static boolean mayFindMessages(PopContext context, KeyIndex index) throws IOException {
+    static boolean mayFindMessages(PopContext context, PendingKeys index) throws IOException {
         long nowMillis = context.setup().clock().wallMillis();
         if (index.turns.available() > 0
                 || index.queues.stream()

@@ -36,7 +36,7 @@ import io.pharos.broker.state.offset.LagFacts;
 import io.pharos.broker.state.offset.Offsets;
 import io.pharos.broker.state.offset.PopProgress;
 import io.pharos.broker.state.offset.RetryTopics;
-import io.pharos.broker.state.position.Handover;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.topic.Topics;
 import io.pharos.broker.storage.store.StorageFeature;
 import io.pharos.protocol.broker.AckMessage;
@@ -327,7 +327,7 @@ public final class PopFeature implements Feature, PopRules, AssignmentHandlers.G
     }
 
     @Override
-    public Handover handover() {
+    public QueueHandoverRule handover() {
         return service.handover();
     }
 

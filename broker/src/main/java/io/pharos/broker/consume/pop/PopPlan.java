@@ -65,7 +65,7 @@ final class PopPlan {
     }
 
     /** The first deliveries from one queue whose keys have had their turn. */
-    private record Admitted(KeyIndex index, KeyQueue queue, List<Popped.Delivery> messages, List<Long> offsets) {
+    private record Admitted(PendingKeys index, KeyQueue queue, List<Popped.Delivery> messages, List<Long> offsets) {
         void giveBack() {
             messages.stream()
                     .filter(message -> message.runStart() < 0)
@@ -175,7 +175,7 @@ final class PopPlan {
     }
 
     /** Adds a first delivery that an index has admitted, and gives it back to the index unless it gets a lease. */
-    void addAdmitted(KeyIndex index, KeyQueue queue, MessageRecord record, long runStart) {
+    void addAdmitted(PendingKeys index, KeyQueue queue, MessageRecord record, long runStart) {
         Admitted part = admitted.computeIfAbsent(
                 queue, same -> new Admitted(index, queue, new ArrayList<>(), new ArrayList<>()));
         part.messages.add(new Popped.Delivery(queue.name, record, 0, runStart));
@@ -225,7 +225,7 @@ final class PopPlan {
     }
 
     /** Adds the expired messages of a queue that have their key's turn. */
-    void addDue(KeyIndex index, KeyQueue queue) throws IOException {
+    void addDue(PendingKeys index, KeyQueue queue) throws IOException {
         queue.state.used(context.setup().clock().monotonicNanos());
         PopQueue.Offer offer = index.offerDue(queue, nowMillis, Math.min(room(), PopMessage.MAX_MESSAGES));
         if (offer.due().isEmpty()) {
@@ -242,7 +242,7 @@ final class PopPlan {
     }
 
     /** The messages after a failed one have not run, so their receipts end, and their deliveries do not count. */
-    private void withdrawRunAfter(KeyIndex index, KeyQueue queue, Lease failed) {
+    private void withdrawRunAfter(PendingKeys index, KeyQueue queue, Lease failed) {
         for (long message : index.turns.endRun(queue.message(failed.offset()))) {
             queue.state.markUntracked(KeyQueue.offsetOf(message));
             submit(
@@ -252,7 +252,7 @@ final class PopPlan {
     }
 
     /** Ends the leases of messages that are gone, from one offset to before another, and frees their keys at once. */
-    void endLeases(KeyIndex index, KeyQueue queue, long from, long to) {
+    void endLeases(PendingKeys index, KeyQueue queue, long from, long to) {
         if (queue.state.nextLeased(from) < to) {
             queue.state.leasedByPopTime(from, to).forEach((time, offsets) -> {
                 submit(new PopChange.Ack(queue.name, offsets, time), index::markOutdated);

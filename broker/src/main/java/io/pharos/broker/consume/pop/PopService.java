@@ -55,7 +55,7 @@ public final class PopService implements MasterService {
     private final PopContext context;
     private final LongPollQuota quota;
 
-    private final Map<GroupTopic, Poller> pollers = new ConcurrentHashMap<>();
+    private final Map<GroupTopic, PopPoller> pollers = new ConcurrentHashMap<>();
 
     private final Broadcasts broadcasts;
     private final Receipts receipts;
@@ -158,7 +158,7 @@ public final class PopService implements MasterService {
             ticking.cancel();
             ticking = null;
         }
-        pollers.values().forEach(Poller::close);
+        pollers.values().forEach(PopPoller::close);
         pollers.clear();
         context.keys().clear();
         attempts().clear();
@@ -258,22 +258,22 @@ public final class PopService implements MasterService {
     }
 
     private CompletableFuture<Popped> serve(GroupTopic key, Poll poll) {
-        Poller poller = pollers.get(key);
+        PopPoller poller = pollers.get(key);
         while (poller == null || !poller.add(poll)) {
             poller = replacePoller(key, poller);
         }
         return poll.result();
     }
 
-    private @Nullable Poller findPoller(String group, String topic) {
+    private @Nullable PopPoller findPoller(String group, String topic) {
         return pollers.get(new GroupTopic(group, topic));
     }
 
-    private synchronized Poller replacePoller(GroupTopic key, @Nullable Poller retired) {
+    private synchronized PopPoller replacePoller(GroupTopic key, @Nullable PopPoller retired) {
         checkMaster();
-        Poller current = pollers.get(key);
+        PopPoller current = pollers.get(key);
         if (current == null || current.equals(retired)) {
-            current = new Poller(key, context, quota, idle -> pollers.remove(key, idle));
+            current = new PopPoller(key, context, quota, idle -> pollers.remove(key, idle));
             current.register();
             pollers.put(key, current);
         }
@@ -313,7 +313,7 @@ public final class PopService implements MasterService {
 
     /** A retry topic is read by the pops of its original topic, and by those that name it. */
     private void acknowledged(GroupTopic key) {
-        Poller poller = pollers.get(key);
+        PopPoller poller = pollers.get(key);
         if (poller != null) {
             poller.acknowledged();
         }
@@ -423,7 +423,7 @@ public final class PopService implements MasterService {
 
     int waitingPolls(PollingInfo request) {
         List<GroupQueue> unused = context.rules().queues(request.group(), request.topic(), request.queueId());
-        Poller poller = findPoller(request.group(), request.topic());
+        PopPoller poller = findPoller(request.group(), request.topic());
         return poller == null ? 0 : poller.waitingFor(request.queueId());
     }
 
@@ -434,7 +434,7 @@ public final class PopService implements MasterService {
 
     /** Whether a pop of a group is being served, or waits. */
     public boolean hasPops(String group, String topic) {
-        Poller poller = findPoller(group, topic);
+        PopPoller poller = findPoller(group, topic);
         return (poller != null && quota.usedBy(poller) > 0)
                 || !context.state()
                         .instances()
@@ -507,19 +507,19 @@ public final class PopService implements MasterService {
     /** A group's offsets were reset. */
     public void offsetsReset(String group, String topic) {
         // The queues of a retry topic are read by the pops of the group's other topics.
-        Stream<Poller> readers = topic.startsWith(Names.RETRY)
+        Stream<PopPoller> readers = topic.startsWith(Names.RETRY)
                 ? pollers.entrySet().stream()
                         .filter(poller -> poller.getKey().group().equals(group))
                         .map(Map.Entry::getValue)
                 : Stream.ofNullable(findPoller(group, topic));
-        readers.forEach(Poller::realign);
+        readers.forEach(PopPoller::realign);
         if (master) {
             broadcasts.followResets(new GroupTopic(group, topic));
         }
     }
 
     private void realign(GroupTopic key) {
-        Stream.ofNullable(pollers.get(key)).forEach(Poller::realign);
+        Stream.ofNullable(pollers.get(key)).forEach(PopPoller::realign);
     }
 
     /** A client has set a group's offset. As in Apache RocketMQ, pops continue there. */

@@ -1,7 +1,7 @@
 package io.pharos.broker.consume.pop;
 
 import io.pharos.broker.client.session.PullOwners;
-import io.pharos.broker.state.position.Caller;
+import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.remoting.Connection;
 import io.pharos.store.QueueName;
 import java.time.Duration;
@@ -95,13 +95,13 @@ final class Puller {
     }
 
     /** Records a request, and whether it gets the queue. */
-    void asked(Caller caller, boolean isAdmitted, long nowNanos) {
+    void asked(QueueCaller caller, boolean isAdmitted, long nowNanos) {
         askedNanos = nowNanos;
         if (caller.clientId() != null) {
             clientId = caller.clientId();
             memberNanos = nowNanos;
-            hasListener |= caller.kind() == Caller.Kind.PUSH;
-            isApplication |= hasListener || caller.kind() == Caller.Kind.LITE_PULL;
+            hasListener |= caller.kind() == QueueCaller.Kind.PUSH;
+            isApplication |= hasListener || caller.kind() == QueueCaller.Kind.LITE_PULL;
         }
         if (!isAdmitted) {
             loseQueue();

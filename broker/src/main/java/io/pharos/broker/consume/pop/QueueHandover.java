@@ -3,9 +3,9 @@ package io.pharos.broker.consume.pop;
 import io.pharos.base.Clock;
 import io.pharos.broker.client.session.PullOwners;
 import io.pharos.broker.core.memory.MemoryAccount;
-import io.pharos.broker.state.position.Caller;
 import io.pharos.broker.state.position.CommitResult;
-import io.pharos.broker.state.position.Handover;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Quoted;
@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  *       neither wait nor make pops wait.
  * </ul>
  */
-public final class QueueHandover implements Handover {
+public final class QueueHandover implements QueueHandoverRule {
     private static final Logger LOG = LoggerFactory.getLogger(QueueHandover.class);
 
     private final PopState state;
@@ -212,27 +212,27 @@ public final class QueueHandover implements Handover {
         return owners().isReserved(queue.group(), new QueueName(queue.topic(), queue.queueId()));
     }
 
-    private static GroupQueue queueOf(Caller caller) {
+    private static GroupQueue queueOf(QueueCaller caller) {
         return new GroupQueue(caller.group(), caller.topic(), caller.queueId());
     }
 
-    private static boolean sharesQueues(Caller caller) {
-        return caller.kind() != Caller.Kind.TOOL && caller.kind() != Caller.Kind.BROADCAST;
+    private static boolean sharesQueues(QueueCaller caller) {
+        return caller.kind() != QueueCaller.Kind.TOOL && caller.kind() != QueueCaller.Kind.BROADCAST;
     }
 
     /** Any other pull may only look, unless its connection has committed in the queue. */
-    private boolean isOfConsumer(PullMessage pull, Caller caller) {
+    private boolean isOfConsumer(PullMessage pull, QueueCaller caller) {
         if (caller.clientId() != null) {
-            return caller.client() != Caller.Client.APPLICATION;
+            return caller.client() != QueueCaller.Client.APPLICATION;
         }
         return pull.has(PullMessage.COMMIT)
-                || (caller.kind() == Caller.Kind.LITE_PULL && owners().isReconnecting(caller.group()));
+                || (caller.kind() == QueueCaller.Kind.LITE_PULL && owners().isReconnecting(caller.group()));
     }
 
     /** A puller with the list whose lock guards it. */
     private record Entry(GroupQueue queue, List<Puller> all, Puller puller) {}
 
-    private @Nullable Entry find(Caller caller) {
+    private @Nullable Entry find(QueueCaller caller) {
         return sharesQueues(caller) ? find(queueOf(caller), caller.connection().id()) : null;
     }
 
@@ -251,7 +251,7 @@ public final class QueueHandover implements Handover {
     }
 
     /** Null if the broker is short of memory. The consumer is then served as if it only looked. */
-    private @Nullable Entry add(Caller caller) {
+    private @Nullable Entry add(QueueCaller caller) {
         if (!sharesQueues(caller) || !memory.hasRoomFor(1) || !rules.hasGroup(caller.group())) {
             return null;
         }
@@ -270,15 +270,15 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public boolean admit(PullMessage pull, Caller caller, long holdMillis) {
+    public boolean admit(PullMessage pull, QueueCaller caller, long holdMillis) {
         Entry known = find(caller);
         Entry entry = known == null && isOfConsumer(pull, caller) ? add(caller) : known;
         if (entry == null) {
             return true;
         }
         // Before its heartbeat, only a lite pull shows that it is not from a push consumer, whose offset may be old.
-        boolean maySeek = caller.kind() == Caller.Kind.LITE_PULL
-                || (caller.kind() != Caller.Kind.PUSH && (known != null || caller.clientId() != null));
+        boolean maySeek = caller.kind() == QueueCaller.Kind.LITE_PULL
+                || (caller.kind() != QueueCaller.Kind.PUSH && (known != null || caller.clientId() != null));
         long offset = pull.queueOffset();
         boolean isBelowGroup = maySeek && offset < offsets.committed(entry.queue);
         synchronized (entry.all) {
@@ -292,7 +292,7 @@ public final class QueueHandover implements Handover {
     }
 
     /** After {@code mqadmin setConsumeMode}, all of Apache RocketMQ's remoting members change, but each pulls from only some brokers. */
-    private boolean hasChangedToPull(@Nullable Holder popper, Caller puller) {
+    private boolean hasChangedToPull(@Nullable Holder popper, QueueCaller puller) {
         if (popper == null) {
             return rules.isSetToPull(puller.group(), puller.topic());
         }
@@ -304,7 +304,7 @@ public final class QueueHandover implements Handover {
                         && owners().isMember(puller.group(), connectionId));
     }
 
-    private boolean tryTake(Entry entry, Caller caller) {
+    private boolean tryTake(Entry entry, QueueCaller caller) {
         boolean isFree = !isPopped(entry);
         boolean wasReading = entry.puller.isReadingApplication();
         entry.puller.asked(caller, isFree, clock.monotonicNanos());
@@ -367,7 +367,7 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public boolean mustWait(Caller caller) {
+    public boolean mustWait(QueueCaller caller) {
         Entry entry = find(caller);
         if (entry == null) {
             return false;
@@ -378,7 +378,7 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public boolean hasLost(Caller caller) {
+    public boolean hasLost(QueueCaller caller) {
         Entry entry = find(caller);
         if (entry == null) {
             return false;
@@ -395,7 +395,7 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public @Nullable Redirect redirect(Caller caller, long offset) {
+    public @Nullable Redirect redirect(QueueCaller caller, long offset) {
         Entry entry = find(caller);
         if (entry == null) {
             return null;
@@ -410,7 +410,7 @@ public final class QueueHandover implements Handover {
                 target = popped.nextUnfinished(hasWaited ? Math.max(0, offsets.committed(entry.queue)) : offset);
             }
             // An application may keep to its own offset, so it is redirected once.
-            if (target == offset || caller.client() == Caller.Client.APPLICATION) {
+            if (target == offset || caller.client() == QueueCaller.Client.APPLICATION) {
                 puller.returned();
             }
             if (target == offset) {
@@ -426,7 +426,7 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public @Nullable LongPredicate finished(Caller caller, long offset) {
+    public @Nullable LongPredicate finished(QueueCaller caller, long offset) {
         PopQueue popped = currentState(queueOf(caller));
         if (popped == null || offset >= popped.position().cursor() || !continuesPops(caller)) {
             return null;
@@ -434,7 +434,7 @@ public final class QueueHandover implements Handover {
         return each -> popped.statusOf(each) == PopQueue.Status.FINISHED;
     }
 
-    private boolean continuesPops(Caller caller) {
+    private boolean continuesPops(QueueCaller caller) {
         Entry entry = find(caller);
         if (entry == null) {
             return false;
@@ -445,7 +445,7 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public void responded(Caller caller, long from, long to) {
+    public void responded(QueueCaller caller, long from, long to) {
         Entry entry = find(caller);
         if (entry != null) {
             synchronized (entry.all) {
@@ -455,10 +455,10 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public @Nullable CommitResult refuse(Caller caller, long offset) {
+    public @Nullable CommitResult refuse(QueueCaller caller, long offset) {
         Entry known = find(caller);
         // Pharos's client is no member only if it has assigned itself its queues, or was removed as unresponsive.
-        boolean isConsumer = caller.clientId() != null || caller.client() != Caller.Client.PHAROS;
+        boolean isConsumer = caller.clientId() != null || caller.client() != QueueCaller.Client.PHAROS;
         Entry entry = known == null && isConsumer ? add(caller) : known;
         if (entry == null) {
             return null;
@@ -467,7 +467,7 @@ public final class QueueHandover implements Handover {
         boolean isBehind = popped != null && offset < popped.position().consumed();
         synchronized (entry.all) {
             Puller puller = entry.puller;
-            boolean neverSeeks = caller.kind() == Caller.Kind.PUSH;
+            boolean neverSeeks = caller.kind() == QueueCaller.Kind.PUSH;
             if (!tryTake(entry, caller) || (popped != null && puller.state() == Puller.State.RETURNING)) {
                 // Clients log an error, so a commit gets none if it only repeats what the group has finished.
                 return offset <= offsets.committed(entry.queue) && (neverSeeks || puller.mayStartAt(offset))
@@ -481,7 +481,7 @@ public final class QueueHandover implements Handover {
     }
 
     @Override
-    public boolean finishBefore(Caller caller, long offset) {
+    public boolean finishBefore(QueueCaller caller, long offset) {
         GroupQueue queue = queueOf(caller);
         PopQueue popped = currentState(queue);
         if (popped == null || offset <= popped.position().consumed() || !continuesPops(caller)) {

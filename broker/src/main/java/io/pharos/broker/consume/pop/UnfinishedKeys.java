@@ -31,7 +31,7 @@ public final class UnfinishedKeys {
 
     /** Searches a range until it has a few keys. It finds none unless a consumer pops. May wait for the disk. */
     public Found find(GroupQueue name, long from, long to) throws IOException {
-        KeyIndex index = context.keys().find(name.groupTopic());
+        PendingKeys index = context.keys().find(name.groupTopic());
         PopQueue queue = context.state().find(name);
         Map<Long, Long> found = new HashMap<>();
         if (index == null || queue == null || context.offsets().isOutdated(name, queue)) {
@@ -65,7 +65,7 @@ public final class UnfinishedKeys {
 
     /** Some {@link HeldKeys} were released. */
     public void released(String group, String topic) {
-        KeyIndex index = context.keys().find(new GroupTopic(group, topic));
+        PendingKeys index = context.keys().find(new GroupTopic(group, topic));
         if (index != null) {
             index.markOutdated();
         }

@@ -5,7 +5,7 @@
  * <p>Each change is conditional, such as "move the cursor if it is at 7", so a lost or concurrent change cannot give a
  * message two holders. {@code PopLog} keeps one record in flight and batches the changes that arrive meanwhile.
  *
- * <p>Keys are derived. The state only adds the offsets that pops have passed over. A master's {@code KeyIndex} reads
+ * <p>Keys are derived. The state only adds the offsets that pops have passed over. A master's {@code PendingKeys} reads
  * the unfinished messages in the order of the log, and {@code KeyTurns} admits the first ones of each key. A run adds
  * the next ones, as ordinary leases: a master that does not know the run admits them one at a time. A broadcast
  * gives each client an <i>instance</i>, which has the cursors and leases that a group has.

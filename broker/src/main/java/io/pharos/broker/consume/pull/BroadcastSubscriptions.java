@@ -3,8 +3,8 @@ package io.pharos.broker.consume.pull;
 import io.pharos.broker.client.session.Clients;
 import io.pharos.broker.client.session.Member;
 import io.pharos.broker.client.session.Reconnections;
-import io.pharos.broker.state.position.Caller;
 import io.pharos.broker.state.position.EndLookups;
+import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.SubscriptionTime;
 import io.pharos.protocol.broker.PullMessage;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class BroadcastSubscriptions {
                         Collectors.mapping(member -> member.clientId(), Collectors.toSet())));
     }
 
-    SubscriptionTime of(PullMessage pull, Caller caller) {
+    SubscriptionTime of(PullMessage pull, QueueCaller caller) {
         Set<String> returning = restored.getOrDefault(caller.group(), Set.of());
         Member member = clients.member(caller.group(), caller.connection().id());
         // A new consumer sends its heartbeat before it pulls.

@@ -8,8 +8,8 @@ import io.pharos.broker.core.queue.LongPolls;
 import io.pharos.broker.core.queue.ReadPacer;
 import io.pharos.broker.core.queue.ReadPermit;
 import io.pharos.broker.core.queue.ReadResult;
-import io.pharos.broker.state.position.Caller;
 import io.pharos.broker.state.position.PullPositions;
+import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Reply;
@@ -44,7 +44,7 @@ final class HeldPulls {
     private final LongPollQuota quota;
     private final PullReader reader;
     private final PacedReader paced;
-    private final Progress progress;
+    private final PullProgress progress;
     private final PullPositions positions;
     private final Clock clock;
     private final AtomicInteger size = new AtomicInteger();
@@ -53,7 +53,7 @@ final class HeldPulls {
             LongPolls polls,
             LongPollQuota quota,
             PullReader reader,
-            Progress progress,
+            PullProgress progress,
             PullPositions positions,
             Clock clock) {
         this.polls = polls;
@@ -77,7 +77,7 @@ final class HeldPulls {
 
     /** Holds a pull until there is a message at or after an offset. */
     CompletionStage<Reply> hold(
-            PullMessage request, Caller caller, TagSelection tags, long offset, long deadlineNanos) {
+            PullMessage request, QueueCaller caller, TagSelection tags, long offset, long deadlineNanos) {
         Held pull = create(request, caller, tags, offset, deadlineNanos);
         pull.register();
         return pull.response;
@@ -89,7 +89,7 @@ final class HeldPulls {
     }
 
     /** Holds a pull until its group is not paused, and its quota allows a read. */
-    CompletionStage<Reply> holdForTurn(PullMessage request, Caller caller, TagSelection tags, long deadlineNanos) {
+    CompletionStage<Reply> holdForTurn(PullMessage request, QueueCaller caller, TagSelection tags, long deadlineNanos) {
         Held pull = create(request, caller, tags, request.queueOffset(), deadlineNanos);
         pull.hasBacklog = true;
         pull.wake();
@@ -97,14 +97,14 @@ final class HeldPulls {
     }
 
     /** Holds a pull while its group pops the queue. It gets no messages, so that its next pull is decided anew. */
-    CompletionStage<Reply> holdForHandover(PullMessage request, Caller caller, long deadlineNanos) {
+    CompletionStage<Reply> holdForHandover(PullMessage request, QueueCaller caller, long deadlineNanos) {
         Held pull = create(request, caller, TagSelection.ALL, request.queueOffset(), deadlineNanos);
         pull.awaitsHandover = true;
         pull.register();
         return pull.response;
     }
 
-    private Held create(PullMessage request, Caller caller, TagSelection tags, long offset, long deadlineNanos) {
+    private Held create(PullMessage request, QueueCaller caller, TagSelection tags, long offset, long deadlineNanos) {
         if (!quota.hasRoomFor(caller.connection().id(), request.consumerGroup(), slots(request))) {
             // An empty response would make the consumer retry at once, in an endless loop.
             throw new RequestFailed(
@@ -137,7 +137,7 @@ final class HeldPulls {
 
     private final class Held implements LongPoll {
         private final PullMessage request;
-        private final Caller caller;
+        private final QueueCaller caller;
         private final Connection connection;
         private final CompletableFuture<Reply> response = new CompletableFuture<>();
 
@@ -163,7 +163,7 @@ final class HeldPulls {
         /** Whether it was ever throttled. It then leaves it to the consumer to continue after filtered messages. */
         private volatile boolean hasBacklog;
 
-        Held(PullMessage request, Caller caller, TagSelection tags, long offset, long deadlineNanos) {
+        Held(PullMessage request, QueueCaller caller, TagSelection tags, long offset, long deadlineNanos) {
             this.request = request;
             this.caller = caller;
             connection = caller.connection();
@@ -347,7 +347,7 @@ final class HeldPulls {
         }
 
         /** Has the pull decided again, and returns whether that has ended it. */
-        boolean isRedirectedBy(BiFunction<PullMessage, Caller, @Nullable Redirect> decision) {
+        boolean isRedirectedBy(BiFunction<PullMessage, QueueCaller, @Nullable Redirect> decision) {
             try {
                 Redirect redirect = decision.apply(request, caller);
                 if (redirect != null) {

@@ -2,9 +2,9 @@ package io.pharos.broker.consume.pull;
 
 import io.pharos.broker.client.filter.TagSelection;
 import io.pharos.broker.core.queue.QueueSource;
-import io.pharos.broker.core.queue.ReadLimits;
 import io.pharos.broker.core.queue.ReadPacer;
 import io.pharos.broker.core.queue.ReadPermit;
+import io.pharos.broker.core.queue.ReadRateLimits;
 import io.pharos.broker.core.queue.ReadResult;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.store.QueueName;
@@ -49,7 +49,7 @@ record PacedReader(PullReader reader, QueueSource source) {
     }
 
     /** A bulk pull could otherwise use minutes of a user's or a topic's rate, and stop their other consumers. */
-    static PullMessage withinBurst(PullMessage request, @Nullable String user, ReadLimits limits) {
+    static PullMessage withinBurst(PullMessage request, @Nullable String user, ReadRateLimits limits) {
         return request.has(PullMessage.BULK)
                 ? shortened(request, Integer.MAX_VALUE, limits.burstBytes(user, request.topic()))
                 : request;

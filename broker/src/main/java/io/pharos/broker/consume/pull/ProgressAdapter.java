@@ -1,24 +1,24 @@
 package io.pharos.broker.consume.pull;
 
-import io.pharos.broker.state.position.Caller;
-import io.pharos.broker.state.position.Decisions;
 import io.pharos.broker.state.position.Position;
+import io.pharos.broker.state.position.PositionRules;
 import io.pharos.broker.state.position.PullPositions;
+import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.protocol.broker.PullMessage;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Decides on pulls with a program's own {@link Progress}, which has no history. */
-record ProgressAdapter(Progress progress, PullReader reader) implements PullPositions {
+/** Decides on pulls with a program's own {@link PullProgress}, which has no history. */
+record ProgressAdapter(PullProgress progress, PullReader reader) implements PullPositions {
     @Override
-    public @Nullable Redirect decide(PullMessage pull, Caller caller) {
+    public @Nullable Redirect decide(PullMessage pull, QueueCaller caller) {
         String group = caller.group();
         String topic = caller.topic();
         int queueId = caller.queueId();
         long offset = pull.queueOffset();
         long connectionId = caller.connection().id();
-        if (caller.kind() == Caller.Kind.PUSH) {
+        if (caller.kind() == QueueCaller.Kind.PUSH) {
             progress.resume(group, topic, queueId, offset);
         }
         if (pull.has(PullMessage.COMMIT)) {
@@ -28,20 +28,20 @@ record ProgressAdapter(Progress progress, PullReader reader) implements PullPosi
     }
 
     @Override
-    public @Nullable Redirect decideAgain(PullMessage pull, Caller caller) {
+    public @Nullable Redirect decideAgain(PullMessage pull, QueueCaller caller) {
         return decide(pull, caller, false);
     }
 
     /** A broadcasting consumer may not follow a redirect that drops its buffer, so it pulls again. */
     @Override
-    public @Nullable Redirect decideAfterDeletion(PullMessage pull, Caller caller) {
-        if (caller.kind() == Caller.Kind.BROADCAST && caller.client() != Caller.Client.PHAROS) {
+    public @Nullable Redirect decideAfterDeletion(PullMessage pull, QueueCaller caller) {
+        if (caller.kind() == QueueCaller.Kind.BROADCAST && caller.client() != QueueCaller.Client.PHAROS) {
             return new Redirect(pull.queueOffset(), Redirect.Reason.MESSAGES_LOST, false);
         }
         return pull.queueOffset() == 0 ? null : new Redirect(0, Redirect.Reason.MESSAGES_LOST, true);
     }
 
-    private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale) {
+    private @Nullable Redirect decide(PullMessage pull, QueueCaller caller, boolean isStale) {
         String group = caller.group();
         String topic = caller.topic();
         int queueId = caller.queueId();
@@ -50,14 +50,14 @@ record ProgressAdapter(Progress progress, PullReader reader) implements PullPosi
         Position position = reset.isPresent()
                 ? Position.resetTo(reset.getAsLong())
                 : Position.at(progress.find(group, topic, queueId).orElse(Position.NO_OFFSET));
-        var step = Decisions.pull(
+        var step = PositionRules.pull(
                 position,
-                new Decisions.Claim(caller.kind(), Caller.Client.LIBRARY, offset, Long.MAX_VALUE, isStale),
+                new PositionRules.Claim(caller.kind(), QueueCaller.Client.LIBRARY, offset, Long.MAX_VALUE, isStale),
                 reader.maxOffset(pull));
         if (reset.isPresent() && !step.position().isResetPending()) {
             progress.endReset(group, topic, queueId);
         }
-        if (caller.kind() != Caller.Kind.PUSH && step.result().isEmpty()) {
+        if (caller.kind() != QueueCaller.Kind.PUSH && step.result().isEmpty()) {
             progress.seek(group, topic, queueId, offset);
         }
         return step.result().orElse(null);

@@ -7,8 +7,8 @@ import io.pharos.broker.client.stats.PullObserver;
 import io.pharos.broker.core.queue.QueueRead;
 import io.pharos.broker.core.queue.QueueSource;
 import io.pharos.broker.core.queue.ReadResult;
-import io.pharos.broker.state.position.Caller;
-import io.pharos.broker.state.position.Handover;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Command;
@@ -37,7 +37,7 @@ final class PullReader {
     private static final int MAX_EXCESS_OUTPUT_BYTES = 512 * 1024;
 
     private final QueueSource source;
-    private final Progress progress;
+    private final PullProgress progress;
     private final PullObserver observer;
     private final SqlFilters filters;
     private final Executor disk;
@@ -45,7 +45,7 @@ final class PullReader {
 
     PullReader(
             QueueSource source,
-            Progress progress,
+            PullProgress progress,
             PullObserver observer,
             SqlFilters filters,
             Executor disk,
@@ -138,7 +138,7 @@ final class PullReader {
         }
     }
 
-    Reply reply(PullMessage request, Caller caller, Handover handover, ReadResult found) {
+    Reply reply(PullMessage request, QueueCaller caller, QueueHandoverRule handover, ReadResult found) {
         Connection connection = caller.connection();
         if (wouldPileUp(connection, found)) {
             // The connection is not read until its output has drained, so the next pull waits in the socket.

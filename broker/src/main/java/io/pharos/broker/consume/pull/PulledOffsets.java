@@ -4,11 +4,11 @@ import io.pharos.broker.client.session.Clients;
 import io.pharos.broker.client.session.Member;
 import io.pharos.broker.client.session.StuckQueues;
 import io.pharos.broker.state.offset.Offsets;
-import io.pharos.broker.state.position.Caller;
-import io.pharos.broker.state.position.Decisions.Buffer;
-import io.pharos.broker.state.position.Handover;
+import io.pharos.broker.state.position.PositionRules.Buffer;
 import io.pharos.broker.state.position.Positions;
 import io.pharos.broker.state.position.PullPositions;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.broker.state.position.SubscriptionTime;
 import io.pharos.protocol.broker.PullMessage;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Connects pulls to the offset table. No state is kept for a group that does not exist, because a consumer can invent
  * any number of names. Thread-safe.
  */
-public final class PulledOffsets implements Progress, PullPositions {
+public final class PulledOffsets implements PullProgress, PullPositions {
     private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
 
     /** The ordinal of Apache RocketMQ 5.2.0, from which on {@code LocalFileOffsetStore} stores a redirect. */
@@ -90,39 +90,39 @@ public final class PulledOffsets implements Progress, PullPositions {
     }
 
     @Override
-    public boolean mayBlock(PullMessage pull, Caller caller) {
+    public boolean mayBlock(PullMessage pull, QueueCaller caller) {
         return positions.mayBlock(caller, Math.max(pull.queueOffset(), pull.commitOffset()));
     }
 
     @Override
-    public boolean isDoubted(PullMessage pull, Caller caller) {
+    public boolean isDoubted(PullMessage pull, QueueCaller caller) {
         return positions.isDoubted(caller, pull.queueOffset());
     }
 
     @Override
-    public Caller.Client broadcastingClient(String group, long connectionId) {
+    public QueueCaller.Client broadcastingClient(String group, long connectionId) {
         Member member = clients.member(group, connectionId);
         if (member == null) {
-            return Caller.Client.LIBRARY_WITH_FIXED_FILE;
+            return QueueCaller.Client.LIBRARY_WITH_FIXED_FILE;
         } else if (!member.membership().isPushed()) {
-            return Caller.Client.APPLICATION;
+            return QueueCaller.Client.APPLICATION;
         }
         return member.language() == Language.JAVA && member.version() >= FIRST_TO_LOWER_ITS_FILE
-                ? Caller.Client.LIBRARY
-                : Caller.Client.LIBRARY_WITH_FIXED_FILE;
+                ? QueueCaller.Client.LIBRARY
+                : QueueCaller.Client.LIBRARY_WITH_FIXED_FILE;
     }
 
     @Override
-    public Handover handover() {
+    public QueueHandoverRule handover() {
         return positions.handover();
     }
 
     @Override
-    public @Nullable Redirect decide(PullMessage pull, Caller caller) {
+    public @Nullable Redirect decide(PullMessage pull, QueueCaller caller) {
         QueueName queue = new QueueName(caller.topic(), caller.queueId());
         long connectionId = caller.connection().id();
         // A consumer that is assigned its queues may pull before any heartbeat names its topic.
-        if (caller.kind() == Caller.Kind.LITE_PULL
+        if (caller.kind() == QueueCaller.Kind.LITE_PULL
                 && positions.endLookups().isFirstPull(caller)
                 && groups.test(caller.group())) {
             positions.starts().restarted(caller.group(), caller.topic());
@@ -140,15 +140,15 @@ public final class PulledOffsets implements Progress, PullPositions {
     }
 
     @Override
-    public @Nullable Redirect decideAgain(PullMessage pull, Caller caller) {
+    public @Nullable Redirect decideAgain(PullMessage pull, QueueCaller caller) {
         return decide(pull, caller, false, Buffer.UNKNOWN);
     }
 
-    private @Nullable Redirect decide(PullMessage pull, Caller caller, boolean isStale, Buffer ifBehind) {
+    private @Nullable Redirect decide(PullMessage pull, QueueCaller caller, boolean isStale, Buffer ifBehind) {
         long finishedTo = pull.has(PullMessage.COMMIT) ? pull.commitOffset() : 0;
         Buffer buffer = finishedTo >= pull.queueOffset() ? Buffer.EMPTY : ifBehind;
         SubscriptionTime subscribed =
-                caller.kind() == Caller.Kind.BROADCAST ? broadcasts.of(pull, caller) : SubscriptionTime.UNKNOWN;
+                caller.kind() == QueueCaller.Kind.BROADCAST ? broadcasts.of(pull, caller) : SubscriptionTime.UNKNOWN;
         Redirect redirect = positions.pull(caller, pull.queueOffset(), isStale, buffer, subscribed);
         if (redirect != null && redirect.crossesBreak() && logLimiter.allows()) {
             LOG.warn(

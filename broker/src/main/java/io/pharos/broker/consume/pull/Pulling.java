@@ -12,9 +12,9 @@ import io.pharos.broker.core.queue.LongPolls;
 import io.pharos.broker.core.queue.ReadPacer;
 import io.pharos.broker.core.queue.ReadPermit;
 import io.pharos.broker.core.queue.ReadResult;
-import io.pharos.broker.state.position.Caller;
-import io.pharos.broker.state.position.Handover;
 import io.pharos.broker.state.position.PullPositions;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.protocol.broker.PullMessage;
 import io.pharos.protocol.frame.Reply;
@@ -55,7 +55,7 @@ public final class Pulling implements ArrivalListener {
 
     private final MessageStore store;
     private final PullRules rules;
-    private final Progress progress;
+    private final PullProgress progress;
     private final PullPositions positions;
 
     private volatile PullSettings settings;
@@ -77,7 +77,7 @@ public final class Pulling implements ArrivalListener {
     public Pulling(
             MessageStore store,
             PullRules rules,
-            Progress progress,
+            PullProgress progress,
             PullSettings settings,
             Clock clock,
             PullObserver observer,
@@ -89,7 +89,7 @@ public final class Pulling implements ArrivalListener {
     public Pulling(
             MessageStore store,
             PullRules rules,
-            Progress progress,
+            PullProgress progress,
             PullSettings settings,
             Clock clock,
             PullObserver observer,
@@ -111,7 +111,7 @@ public final class Pulling implements ArrivalListener {
     public Pulling(
             MessageStore store,
             PullRules rules,
-            Progress progress,
+            PullProgress progress,
             PullSettings settings,
             Clock clock,
             PullObserver observer,
@@ -209,8 +209,8 @@ public final class Pulling implements ArrivalListener {
     }
 
     /** Without its id, a broadcasting consumer of Apache RocketMQ is moved back to the first restart of the last day. */
-    private boolean needsClientId(PullMessage request, Caller caller) {
-        return caller.kind() == Caller.Kind.BROADCAST
+    private boolean needsClientId(PullMessage request, QueueCaller caller) {
+        return caller.kind() == QueueCaller.Kind.BROADCAST
                 && caller.clientId() == null
                 && caller.generation() == null
                 && request.suspendMillis() > 0
@@ -285,23 +285,23 @@ public final class Pulling implements ArrivalListener {
             PullGroups.@Nullable Subscribed subscribed,
             @Nullable String generation) {
         TagSelection tags = rules.selectionOf(request, connection, subscribed, filters);
-        Caller caller = callerOf(request, connection, subscribed, generation);
+        QueueCaller caller = callerOf(request, connection, subscribed, generation);
         // The first access to a queue's files blocks on disk I/O, and a commit accesses them too.
         return polls.source().isUnopened(request.topic(), request.queueId()) || positions.mayBlock(request, caller)
                 ? offload(disk, request, connection, () -> decide(request, caller, tags))
                 : decide(request, caller, tags);
     }
 
-    private Caller callerOf(
+    private QueueCaller callerOf(
             PullMessage request,
             Connection connection,
             PullGroups.@Nullable Subscribed subscribed,
             @Nullable String generation) {
         String group = request.consumerGroup();
-        Caller.Kind kind = kindOf(request, subscribed);
-        return new Caller(
+        QueueCaller.Kind kind = kindOf(request, subscribed);
+        return new QueueCaller(
                 kind,
-                generation == null ? apacheClientOf(request, connection, kind) : Caller.Client.PHAROS,
+                generation == null ? apacheClientOf(request, connection, kind) : QueueCaller.Client.PHAROS,
                 connection,
                 positions.clientId(group, connection.id()),
                 generation,
@@ -310,13 +310,13 @@ public final class Pulling implements ArrivalListener {
                 request.queueId());
     }
 
-    private Caller.Client apacheClientOf(PullMessage request, Connection connection, Caller.Kind kind) {
+    private QueueCaller.Client apacheClientOf(PullMessage request, Connection connection, QueueCaller.Kind kind) {
         return switch (kind) {
-            case PUSH, LITE_PULL -> Caller.Client.LIBRARY;
-            case POLL, TOOL -> Caller.Client.APPLICATION;
+            case PUSH, LITE_PULL -> QueueCaller.Client.LIBRARY;
+            case POLL, TOOL -> QueueCaller.Client.APPLICATION;
             case BROADCAST ->
                 isLitePull(request)
-                        ? Caller.Client.LIBRARY_WITH_FIXED_FILE
+                        ? QueueCaller.Client.LIBRARY_WITH_FIXED_FILE
                         : positions.broadcastingClient(request.consumerGroup(), connection.id());
         };
     }
@@ -325,22 +325,22 @@ public final class Pulling implements ArrivalListener {
         return request.lite() || request.has(LITE_PULL_FLAG);
     }
 
-    private static Caller.Kind kindOf(PullMessage request, PullGroups.@Nullable Subscribed subscribed) {
+    private static QueueCaller.Kind kindOf(PullMessage request, PullGroups.@Nullable Subscribed subscribed) {
         if (subscribed != null && subscribed.sharing()) {
-            return Caller.Kind.PUSH;
+            return QueueCaller.Kind.PUSH;
         } else if (request.consumerGroup().equals(TOOLS_GROUP)) {
-            return Caller.Kind.TOOL;
+            return QueueCaller.Kind.TOOL;
         } else if (subscribed != null && subscribed.broadcasting()) {
-            return Caller.Kind.BROADCAST;
+            return QueueCaller.Kind.BROADCAST;
         }
-        return isLitePull(request) ? Caller.Kind.LITE_PULL : Caller.Kind.POLL;
+        return isLitePull(request) ? QueueCaller.Kind.LITE_PULL : QueueCaller.Kind.POLL;
     }
 
-    private CompletionStage<Reply> decide(PullMessage request, Caller caller, TagSelection tags) {
+    private CompletionStage<Reply> decide(PullMessage request, QueueCaller caller, TagSelection tags) {
         if (needsClientId(request, caller) && mayAwaitHeartbeat(request, caller.connection())) {
             return awaitHeartbeat(request, caller.connection(), null, true);
         }
-        Handover handover = positions.handover();
+        QueueHandoverRule handover = positions.handover();
         long holdMillis = holdMillis(request);
         if (!handover.admit(request, caller, holdMillis)) {
             return holdMillis > 0 && !polls.isReleased()
@@ -352,7 +352,7 @@ public final class Pulling implements ArrivalListener {
         CompletionStage<Reply> reply = redirect == null
                 ? read(request, caller, tags.skipping(handover.finished(caller, request.queueOffset())))
                 : CompletableFuture.completedFuture(reader.redirected(request, caller.connection(), redirect));
-        return caller.client() == Caller.Client.LIBRARY_WITH_FIXED_FILE
+        return caller.client() == QueueCaller.Client.LIBRARY_WITH_FIXED_FILE
                 ? reply.thenApply(Pulling::keepingBuffer)
                 : reply;
     }
@@ -364,7 +364,7 @@ public final class Pulling implements ArrivalListener {
                 : reply;
     }
 
-    private CompletionStage<Reply> read(PullMessage request, Caller caller, TagSelection tags) {
+    private CompletionStage<Reply> read(PullMessage request, QueueCaller caller, TagSelection tags) {
         if (held.isWithheld(request, request.queueOffset())) {
             long holdMillis = holdMillis(request);
             return holdMillis > 0 && !polls.isReleased()
@@ -377,7 +377,7 @@ public final class Pulling implements ArrivalListener {
                 : readPaced(request, caller, tags, pacer);
     }
 
-    private CompletionStage<Reply> readPaced(PullMessage request, Caller caller, TagSelection tags, ReadPacer pacer) {
+    private CompletionStage<Reply> readPaced(PullMessage request, QueueCaller caller, TagSelection tags, ReadPacer pacer) {
         ReadPermit permit = paced.permit(pacer, request, request.queueOffset());
         if (permit != null) {
             return read(request, caller, tags, permit);
@@ -387,7 +387,7 @@ public final class Pulling implements ArrivalListener {
         return held.holdForTurn(request, caller, tags, deadline(holdMillis > 0 ? holdMillis : pacer.maxDelayMillis()));
     }
 
-    private CompletionStage<Reply> read(PullMessage request, Caller caller, TagSelection tags, ReadPermit permit) {
+    private CompletionStage<Reply> read(PullMessage request, QueueCaller caller, TagSelection tags, ReadPermit permit) {
         Connection connection = caller.connection();
         ReadResult result = paced.readNow(request, request.queueOffset(), tags, permit);
         return result != null
@@ -440,7 +440,7 @@ public final class Pulling implements ArrivalListener {
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<Reply> respond(PullMessage request, Caller caller, TagSelection tags, ReadResult result) {
+    private CompletionStage<Reply> respond(PullMessage request, QueueCaller caller, TagSelection tags, ReadResult result) {
         long holdMillis = holdMillis(request);
         boolean isEmpty =
                 PullReader.responseCode(result.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;

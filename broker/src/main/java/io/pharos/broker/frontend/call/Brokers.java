@@ -129,7 +129,7 @@ public final class Brokers {
                 .usableRoute(topic, route -> masterOf(route, brokerName).isPresent())
                 .thenCompose(route -> call.apply(masterOf(route, brokerName, topic)))
                 .whenComplete((response, failure) -> {
-                    if (failure != null && Failures.causeOf(failure) instanceof IOException) {
+                    if (failure != null && CallFailures.causeOf(failure) instanceof IOException) {
                         // The client's next attempt then finds a new master.
                         CompletableFuture<?> unused = core.cluster().route(topic);
                     }

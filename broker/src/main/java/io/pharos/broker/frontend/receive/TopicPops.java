@@ -3,7 +3,7 @@ package io.pharos.broker.frontend.receive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pharos.broker.frontend.call.Brokers;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.call.FrontEndCaller;
 import io.pharos.broker.frontend.call.Handles;
 import io.pharos.protocol.auth.Credential;
@@ -215,7 +215,7 @@ public record TopicPops(
     /** Describes the quota that has held back the messages of an empty pop or receive; null if none has. */
     public static @Nullable String quotaIn(@Nullable Throwable failure) {
         return failure != null
-                        && Failures.causeOf(failure) instanceof RequestFailed empty
+                        && CallFailures.causeOf(failure) instanceof RequestFailed empty
                         && isEmpty(empty)
                         && !empty.remark().equals(NO_MESSAGE)
                 ? empty.remark()
@@ -224,6 +224,6 @@ public record TopicPops(
 
     /** Whether a pop or a receive has found no message. */
     public static boolean isEmpty(@Nullable Throwable failure) {
-        return Failures.isRefusal(failure, PopCodes.POLLING_TIMEOUT);
+        return CallFailures.isRefusal(failure, PopCodes.POLLING_TIMEOUT);
     }
 }

@@ -2,7 +2,7 @@ package io.pharos.broker.frontend.receive;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -207,12 +207,12 @@ final class TopicReceive {
             lastEmpty = TopicPops.quotaIn(lastEmpty) == null ? failure : lastEmpty;
             watch.popped(source, false, 0);
             pop(null);
-        } else if (Failures.isDenial(failure)) {
+        } else if (CallFailures.isDenial(failure)) {
             watch.failed(source, null);
             result.completeExceptionally(failure);
         } else {
             watch.failed(source, failure);
-            boolean isRefusal = !Failures.isOutage(failure) && watch.hasBroker(source.brokerName);
+            boolean isRefusal = !CallFailures.isOutage(failure) && watch.hasBroker(source.brokerName);
             refusal = isRefusal ? failure : refusal;
             if (isRefusal && watch.commonFailure() != null) {
                 result.completeExceptionally(failure);

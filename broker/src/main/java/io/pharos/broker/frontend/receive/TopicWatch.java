@@ -2,7 +2,7 @@ package io.pharos.broker.frontend.receive;
 
 import io.pharos.base.Clock;
 import io.pharos.base.Scheduler;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -352,7 +352,7 @@ final class TopicWatch {
             source.watched = false;
             source.notification = null;
             setFailure(source, failure);
-            source.mayHaveMessages = failure == null || !Failures.isOutage(failure);
+            source.mayHaveMessages = failure == null || !CallFailures.isOutage(failure);
             if (hasMessages && receives.isEmpty()) {
                 actions.addAll(listeners);
                 listeners.clear();

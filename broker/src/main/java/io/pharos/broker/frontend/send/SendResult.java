@@ -1,6 +1,6 @@
 package io.pharos.broker.frontend.send;
 
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.message.PreparedMessage;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.RequestFailed;
@@ -33,7 +33,7 @@ public record SendResult(
     }
 
     static SendResult failed(PreparedMessage message, String brokerName, Throwable failure) {
-        return new SendResult(message, brokerName, null, failure, !precedesStore(Failures.causeOf(failure)), false);
+        return new SendResult(message, brokerName, null, failure, !precedesStore(CallFailures.causeOf(failure)), false);
     }
 
     /** This result as that of a second attempt. */

@@ -3,7 +3,7 @@ package io.pharos.broker.frontend.send;
 import io.pharos.broker.frontend.bridge.BrokerCore;
 import io.pharos.broker.frontend.call.Brokers;
 import io.pharos.broker.frontend.call.CallBatch;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.call.FrontEndCaller;
 import io.pharos.broker.frontend.call.Traces;
 import io.pharos.broker.frontend.message.PreparedMessage;
@@ -128,7 +128,7 @@ public final class TopicSends {
 
     private static boolean isSkipped(SendResult result) {
         Throwable failure = result.failure();
-        return failure != null && Failures.causeOf(failure) instanceof CallBatch.Skipped;
+        return failure != null && CallFailures.causeOf(failure) instanceof CallBatch.Skipped;
     }
 
     /** A message must not overtake the previous one of its key. If that has failed, the client will send it again. */
@@ -170,7 +170,7 @@ public final class TopicSends {
         if (failure == null || targets.isPinned(result.message())) {
             return false;
         }
-        return (Failures.isRefusal(failure, ResponseCode.NO_PERMISSION) && !Failures.isDenial(failure))
+        return (CallFailures.isRefusal(failure, ResponseCode.NO_PERMISSION) && !CallFailures.isDenial(failure))
                 || (caller.isOpen() && targets.isUnreachable(result.brokerName()));
     }
 
@@ -190,7 +190,7 @@ public final class TopicSends {
             SendResult result, FrontEndCaller caller, SendTargets.Candidates candidates, int attemptsLeft) {
         Throwable failure = result.failure();
         if (failure == null
-                || !(Failures.causeOf(failure) instanceof RequestFailed refusal)
+                || !(CallFailures.causeOf(failure) instanceof RequestFailed refusal)
                 || refusal.code() != KeyedSend.KEY_MOVED) {
             return CompletableFuture.completedFuture(result);
         }
@@ -218,7 +218,7 @@ public final class TopicSends {
         String brokerName = placed.queue.brokerName();
         return send.get().handle((reply, failure) -> {
             if (reply == null) {
-                if (Failures.isOutage(failure)) {
+                if (CallFailures.isOutage(failure)) {
                     targets.unreachable(brokerName);
                 }
                 return SendResult.failed(placed.message, brokerName, failure);

@@ -2,7 +2,7 @@ package io.pharos.broker.frontend.send;
 
 import io.pharos.broker.frontend.bridge.BrokerCore;
 import io.pharos.broker.frontend.call.Brokers;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.call.FrontEndCaller;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
@@ -67,13 +67,13 @@ public record TopicTimers(BrokerCore core, Brokers brokers) {
 
     private CompletableFuture<Reply> call(FrontEndCaller caller, String group, String topic, Request request) {
         return brokers.call(caller, group, topic, request).exceptionally(failure -> {
-            if (Failures.isOutage(failure) || Failures.isRefusal(failure, ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) {
+            if (CallFailures.isOutage(failure) || CallFailures.isRefusal(failure, ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) {
                 throw new RequestFailed(
                         ResponseCode.SERVICE_NOT_AVAILABLE,
                         "broker[" + group + "] may have timers, and is down or older than Pharos 1.5: "
-                                + Failures.causeOf(failure).getMessage());
+                                + CallFailures.causeOf(failure).getMessage());
             }
-            throw new CompletionException(Failures.causeOf(failure));
+            throw new CompletionException(CallFailures.causeOf(failure));
         });
     }
 }

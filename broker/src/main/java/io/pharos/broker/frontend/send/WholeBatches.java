@@ -2,7 +2,7 @@ package io.pharos.broker.frontend.send;
 
 import io.pharos.broker.frontend.bridge.BrokerCore;
 import io.pharos.broker.frontend.call.Brokers;
-import io.pharos.broker.frontend.call.Failures;
+import io.pharos.broker.frontend.call.CallFailures;
 import io.pharos.broker.frontend.call.FrontEndCaller;
 import io.pharos.broker.frontend.message.PreparedMessage;
 import io.pharos.protocol.auth.Credential;
@@ -85,6 +85,6 @@ public record WholeBatches(BrokerCore core, Brokers brokers, TopicSends sends) {
 
     /** The later messages of a key share the failure of the first, so they keep their order. */
     private static boolean isRejected(SendResult result) {
-        return Failures.isRefusal(result.failure(), ResponseCode.SYSTEM_BUSY);
+        return CallFailures.isRefusal(result.failure(), ResponseCode.SYSTEM_BUSY);
     }
 }

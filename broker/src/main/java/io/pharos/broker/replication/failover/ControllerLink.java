@@ -4,8 +4,8 @@ import io.pharos.broker.replication.stream.ReplicaContext;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
-import io.pharos.protocol.internal.controller.Roster;
 import io.pharos.protocol.route.Names;
 import io.pharos.server.peer.Peers;
 import java.io.IOException;
@@ -119,7 +119,7 @@ final class ControllerLink {
      */
     private void learn(Command response) {
         String peers = response.ext().get("peers");
-        String number = response.ext().get(Roster.VERSION_KEY);
+        String number = response.ext().get(ControllerList.VERSION_KEY);
         long version = number != null && number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
         // Only the leader is sure to have the latest list.
         boolean leader = response.code() == ResponseCode.SUCCESS;

@@ -16,9 +16,9 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.RelayRequest;
 import io.pharos.protocol.internal.replication.ReplicaProof;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Interceptor;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.access.AddressList;
 import io.pharos.remoting.frontend.internal.VerifiedConnection;
@@ -65,7 +65,7 @@ public final class MasterGate implements Interceptor {
     private final List<Held> held = new ArrayList<>();
     private boolean checkScheduled;
 
-    private volatile Route route = new Route(Route.Kind.HOLD, "the broker has no role yet; is the controller running?");
+    private volatile MasterRouting route = new MasterRouting(MasterRouting.Kind.HOLD, "the broker has no role yet; is the controller running?");
     private volatile long lastRequestNanos;
     private volatile boolean used;
 
@@ -95,7 +95,7 @@ public final class MasterGate implements Interceptor {
      * @param admit throws unless the sender is the replica with an id; may block
      * @param dispatcher of the finished table
      */
-    public void enter(RequestTable.Builder table, ObjLongConsumer<Exchange> admit, Supplier<Dispatcher> dispatcher) {
+    public void enter(RequestTable.Builder table, ObjLongConsumer<Exchange> admit, Supplier<RequestDispatcher> dispatcher) {
 
         table.intercept(ReplicaProof.SPEC.code(), this::proveRelayConnection);
         table.on(thread, RelayRequest.SPEC, (request, exchange) -> {
@@ -112,14 +112,14 @@ public final class MasterGate implements Interceptor {
     /** Relayed requests have a connection of their own, which the master must recognize too. */
     private CompletionStage<Reply> proveRelayConnection(
             Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
-        Route now = route;
+        MasterRouting now = route;
         CompletionStage<Reply> reply = handler.get();
-        return request instanceof ReplicaProof proof && proof.challenge() && now.kind() == Route.Kind.RELAY
+        return request instanceof ReplicaProof proof && proof.challenge() && now.kind() == MasterRouting.Kind.RELAY
                 ? reply.thenCombine(SlaveProofs.respond(proof, peers, now.detail()), (own, relay) -> own)
                 : reply;
     }
 
-    public void route(Route next) {
+    public void route(MasterRouting next) {
         route = next;
         thread.execute(this::release);
     }
@@ -140,7 +140,7 @@ public final class MasterGate implements Interceptor {
         lastRequestNanos = call.sinceNanos;
         used = true;
         // No request overtakes a held one.
-        if (route.kind() == Route.Kind.LOCAL && waiting.get() == 0) {
+        if (route.kind() == MasterRouting.Kind.LOCAL && waiting.get() == 0) {
             serve(call);
         } else {
             hold(call);
@@ -179,15 +179,15 @@ public final class MasterGate implements Interceptor {
     }
 
     private boolean tryRelease(Held call) {
-        Route now = route;
+        MasterRouting now = route;
         boolean oneHop = call.exchange.connection() instanceof RelayedConnection client && client.sameGroup();
-        if (now.kind() == Route.Kind.LOCAL) {
+        if (now.kind() == MasterRouting.Kind.LOCAL) {
             serve(call);
-        } else if (now.kind() == Route.Kind.RELAY && oneHop) {
+        } else if (now.kind() == MasterRouting.Kind.RELAY && oneHop) {
             call.reply.complete(Reply.failed(RelayRequest.NOT_MASTER, "this broker is not the master"));
-        } else if (now.kind() == Route.Kind.RELAY) {
+        } else if (now.kind() == MasterRouting.Kind.RELAY) {
             relay(call, now.detail());
-        } else if (now.kind() == Route.Kind.REFUSE || clock.monotonicNanos() - call.sinceNanos > HOLD_NANOS) {
+        } else if (now.kind() == MasterRouting.Kind.REFUSE || clock.monotonicNanos() - call.sinceNanos > HOLD_NANOS) {
             refuse(call, now.detail());
         } else {
             return false;
@@ -208,7 +208,7 @@ public final class MasterGate implements Interceptor {
             boolean unavailable =
                     cause instanceof RequestFailed refusal && refusal.code() == ResponseCode.SERVICE_NOT_AVAILABLE;
             if (unavailable
-                    && route.kind() != Route.Kind.LOCAL
+                    && route.kind() != MasterRouting.Kind.LOCAL
                     && clock.monotonicNanos() - call.sinceNanos < HOLD_NANOS) {
                 // The role changed while the request was being served.
                 hold(call);
@@ -260,7 +260,7 @@ public final class MasterGate implements Interceptor {
     /** The replicas learn of a new master at slightly different times. */
     private void retry(Held call) {
         if (clock.monotonicNanos() - call.sinceNanos > HOLD_NANOS) {
-            refuse(call, Route.HOLD.detail());
+            refuse(call, MasterRouting.HOLD.detail());
         } else {
             thread.schedule(RETRY, () -> hold(call));
         }

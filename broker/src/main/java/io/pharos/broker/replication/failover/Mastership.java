@@ -10,8 +10,8 @@ import io.pharos.broker.replication.stream.ReplicationStatus;
 import io.pharos.broker.replication.stream.SlaveSession;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
@@ -47,7 +47,7 @@ final class Mastership {
     private final SyncStateSet set;
     private final Runnable heartbeatNow;
     private final @Nullable Region region;
-    private GroupState group;
+    private BrokerGroupState group;
     private Phase phase = Phase.CONFIRMING;
     private long phaseNanos;
     private long tickNanos;
@@ -71,7 +71,7 @@ final class Mastership {
     private long sealEnd;
 
     private @Nullable String shortage;
-    private @Nullable Route route;
+    private @Nullable MasterRouting route;
 
     private enum Phase {
         /** Waits for the set to have the epoch's first record. */
@@ -94,7 +94,7 @@ final class Mastership {
             ReplicaHost host,
             LogSender sender,
             SyncStateSet set,
-            GroupState group,
+            BrokerGroupState group,
             Runnable heartbeatNow,
             @Nullable Region region) {
         this.region = region;
@@ -110,7 +110,7 @@ final class Mastership {
         connectedNanos = tickNanos;
     }
 
-    void update(GroupState next) {
+    void update(BrokerGroupState next) {
         if (!ids(next).equals(ids(group))) {
             LOG.info("sync state set changed members=[{}] epoch=[{}]", ids(next), next.masterEpoch());
         }
@@ -119,8 +119,8 @@ final class Mastership {
         tick();
     }
 
-    private static List<Long> ids(GroupState group) {
-        return group.syncStateSet().stream().map(Member::id).toList();
+    private static List<Long> ids(BrokerGroupState group) {
+        return group.syncStateSet().stream().map(GroupReplica::id).toList();
     }
 
     /** A slave has reported, or the log has grown. */
@@ -277,19 +277,19 @@ final class Mastership {
     }
 
     private void publish(long now) {
-        Route next = phase == Phase.ACTIVE ? Route.LOCAL : Route.HOLD;
+        MasterRouting next = phase == Phase.ACTIVE ? MasterRouting.LOCAL : MasterRouting.HOLD;
         if (phase == Phase.FAILED) {
-            next = new Route(Route.Kind.REFUSE, "the master's services did not start; see its log");
+            next = new MasterRouting(MasterRouting.Kind.REFUSE, "the master's services did not start; see its log");
         } else if (phase == Phase.SEALED && successor != null) {
-            next = new Route(
-                    Route.Kind.HOLD,
+            next = new MasterRouting(
+                    MasterRouting.Kind.HOLD,
                     "the group is moving to region " + successor.name()
                             + "; send the request again, and see 'pharos mirror status' if this lasts");
         } else if (shortage != null) {
             // A slave that is about to join makes this brief.
             boolean brief =
                     (now - writableNanos < PAUSE_NANOS && !sender.sessions().isEmpty()) || isFormingNewTerm(now);
-            next = new Route(brief ? Route.Kind.HOLD : Route.Kind.REFUSE, shortage);
+            next = new MasterRouting(brief ? MasterRouting.Kind.HOLD : MasterRouting.Kind.REFUSE, shortage);
         }
         if (!next.equals(route)) {
             route = next;
@@ -327,7 +327,7 @@ final class Mastership {
         refusal = refusal == null ? own.switchRefusal(target, group.minInSync()) : refusal;
         if (refusal != null || phase != Phase.ACTIVE) {
             throw new RequestFailed(
-                    ResponseCode.SERVICE_NOT_AVAILABLE, requireNonNullElse(refusal, Route.HOLD.detail()));
+                    ResponseCode.SERVICE_NOT_AVAILABLE, requireNonNullElse(refusal, MasterRouting.HOLD.detail()));
         }
         if (!dryRun) {
             successor = new ActiveRegion(target, ActiveRegion.termOf(group.masterEpoch()) + 1);
@@ -378,10 +378,10 @@ final class Mastership {
 
     @Nullable
     String problem() {
-        return route == null || route.kind() == Route.Kind.LOCAL ? null : route.detail();
+        return route == null || route.kind() == MasterRouting.Kind.LOCAL ? null : route.detail();
     }
 
-    ReplicationStatus status(GroupState current, long ownId, long masterEpoch) {
+    ReplicationStatus status(BrokerGroupState current, long ownId, long masterEpoch) {
         List<ReplicationStatus.Slave> slaves = new ArrayList<>();
         for (SlaveSession session : sender.sessions()) {
             var member = current.member(session.slave().id());

@@ -11,9 +11,9 @@ import io.pharos.broker.replication.stream.ReplicaContext;
 import io.pharos.broker.replication.stream.ReplicationStatus;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.LogState;
-import io.pharos.protocol.internal.controller.Member;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat.Health;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
@@ -75,7 +75,7 @@ public final class Replica implements MirroredReplica {
     private final AtomicBoolean woken = new AtomicBoolean();
     private ReplicaHeartbeat.Identity identity;
 
-    private volatile @Nullable GroupState group;
+    private volatile @Nullable BrokerGroupState group;
     private volatile long id;
     private volatile @Nullable Follower follower;
     private volatile @Nullable StandbyRole standby;
@@ -202,7 +202,7 @@ public final class Replica implements MirroredReplica {
 
     /** The controller's last word; null before the first. Thread-safe. */
     @Override
-    public @Nullable GroupState group() {
+    public @Nullable BrokerGroupState group() {
         return group;
     }
 
@@ -230,7 +230,7 @@ public final class Replica implements MirroredReplica {
     }
 
     private ReplicaHeartbeat heartbeat(long sequence) {
-        GroupState known = group;
+        BrokerGroupState known = group;
         ReplicaHeartbeat.Mirror mirror = region == null ? ReplicaHeartbeat.Mirror.NONE : region.forHeartbeat(known);
         reportedMirror = mirror;
         return new ReplicaHeartbeat(
@@ -272,9 +272,9 @@ public final class Replica implements MirroredReplica {
     }
 
     private void received(ReplicaHeartbeat.Answer answer) {
-        GroupState next = answer.group();
-        GroupState known = group;
-        Member self = next.member(answer.id());
+        BrokerGroupState next = answer.group();
+        BrokerGroupState known = group;
+        GroupReplica self = next.member(answer.id());
         boolean recreated = known != null && known.created() != next.created();
         if (recreated && standby == null && (next.master() == null || next.masterEpoch() <= epoch)) {
             forgotten = true;
@@ -293,7 +293,7 @@ public final class Replica implements MirroredReplica {
             if (region != null && region.isStandby(next)) {
                 standBy(region);
             } else if (next.masterEpoch() != epoch) {
-                Member before = known == null || recreated ? null : known.member(id);
+                GroupReplica before = known == null || recreated ? null : known.member(id);
                 changeRole(next, before != null && before.inSync() && (!before.unsure() || log.survivedCrash()));
             } else if (mastership != null) {
                 mastership.update(next);
@@ -311,7 +311,7 @@ public final class Replica implements MirroredReplica {
     }
 
     private void regionChanged() {
-        GroupState current = group;
+        BrokerGroupState current = group;
         if (region == null || stopped || !region.hasSurveyed()) {
             return;
         }
@@ -346,20 +346,20 @@ public final class Replica implements MirroredReplica {
         }
         role.review();
         Region.Leader leader = own.leader();
-        host.route(leader == null ? Route.HOLD : new Route(Route.Kind.RELAY, leader.address()));
+        host.route(leader == null ? MasterRouting.HOLD : new MasterRouting(MasterRouting.Kind.RELAY, leader.address()));
     }
 
-    private void changeRole(GroupState next, boolean wasInSync) {
+    private void changeRole(BrokerGroupState next, boolean wasInSync) {
         long mine = next.masterEpoch();
-        Member master = next.master();
+        GroupReplica master = next.master();
         epoch = mine;
         failed = false;
         retry = FIRST_RETRY;
         endRole(SLAVE);
         LOG.info("master epoch changed epoch=[{}] masterId=[{}] ownId=[{}]", mine, next.masterId(), id);
         if (master != null && master.id() == id) {
-            problem = Route.HOLD.detail();
-            host.route(Route.HOLD);
+            problem = MasterRouting.HOLD.detail();
+            host.route(MasterRouting.HOLD);
             long incarnation = identity.incarnation();
             recopy = false;
             context.offload(
@@ -370,7 +370,7 @@ public final class Replica implements MirroredReplica {
         }
         problem = master == null ? NO_MASTER : null;
         host.route(
-                master == null ? new Route(Route.Kind.HOLD, NO_MASTER) : new Route(Route.Kind.RELAY, master.address()));
+                master == null ? new MasterRouting(MasterRouting.Kind.HOLD, NO_MASTER) : new MasterRouting(MasterRouting.Kind.RELAY, master.address()));
         if (!leaving) {
             host.announce(id, mine);
         }
@@ -433,7 +433,7 @@ public final class Replica implements MirroredReplica {
     }
 
     private void lead(long mine, long markerEnd) {
-        GroupState current = group;
+        BrokerGroupState current = group;
         if (epoch != mine || current == null) {
             return;
         }
@@ -454,8 +454,8 @@ public final class Replica implements MirroredReplica {
     }
 
     private void follow(long mine) {
-        GroupState current = group;
-        Member master = current == null ? null : current.master();
+        BrokerGroupState current = group;
+        GroupReplica master = current == null ? null : current.master();
         if (epoch != mine || current == null || master == null) {
             return;
         }
@@ -475,7 +475,7 @@ public final class Replica implements MirroredReplica {
      */
     private void restoreHead() {
         Follower session = follower;
-        GroupState current = group;
+        BrokerGroupState current = group;
         if (session == null
                 || current == null
                 || forgotten
@@ -565,7 +565,7 @@ public final class Replica implements MirroredReplica {
     }
 
     private ReplicationStatus describe() {
-        GroupState current = group;
+        BrokerGroupState current = group;
         if (current == null) {
             return new ReplicationStatus(false, 0, 0, null, -1, List.of(), "no role yet: " + link.problem());
         }
@@ -577,8 +577,8 @@ public final class Replica implements MirroredReplica {
             return mastership.status(current, id, epoch);
         }
         Follower session = follower;
-        Member master = current.master();
-        Member self = current.member(id);
+        GroupReplica master = current.master();
+        GroupReplica self = current.member(id);
         String trouble = Objects.requireNonNullElse(problem, "connecting to the master");
         if (session != null && session.isFollowing()) {
             retry = FIRST_RETRY;

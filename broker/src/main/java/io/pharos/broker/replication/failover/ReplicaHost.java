@@ -37,7 +37,7 @@ public interface ReplicaHost extends SlaveState {
     /** The feature level that its log uses. */
     int usedLevel();
 
-    void route(Route route);
+    void route(MasterRouting route);
 
     /** Keeps the controllers that an operator's command has set for the next start. Must not block. */
     default void controllersChanged(List<String> addresses) {}

@@ -2,8 +2,8 @@ package io.pharos.broker.replication.failover;
 
 import io.pharos.broker.replication.stream.LogSender;
 import io.pharos.broker.replication.stream.SlaveSession;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.store.replica.ReplicaLog;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class SyncStateSet {
     /** Members from the election that have not connected yet. Any other member without a session has lost it. */
     private final Set<Long> expected = new HashSet<>();
 
-    private GroupState group;
+    private BrokerGroupState group;
     private ReplicaHeartbeat.@Nullable Proposal proposal;
     private Set<Long> committed = Set.of();
     private Set<Long> awaited = Set.of();
@@ -61,7 +61,7 @@ final class SyncStateSet {
      *
      * @param markerEnd end of the epoch's first record
      */
-    SyncStateSet(ReplicaLog log, LogSender sender, SyncRules rules, GroupState group, long markerEnd, Duration maxLag) {
+    SyncStateSet(ReplicaLog log, LogSender sender, SyncRules rules, BrokerGroupState group, long markerEnd, Duration maxLag) {
         this.log = log;
         this.sender = sender;
         this.rules = rules;
@@ -73,12 +73,12 @@ final class SyncStateSet {
     }
 
     /** The controller raises the set epoch for every proposal, also for one that it refuses. */
-    void update(GroupState next) {
+    void update(BrokerGroupState next) {
         group = next;
         if (proposal != null && next.setEpoch() > proposal.setEpoch()) {
             proposal = null;
         }
-        committed = next.syncStateSet().stream().map(Member::id).collect(Collectors.toCollection(TreeSet::new));
+        committed = next.syncStateSet().stream().map(GroupReplica::id).collect(Collectors.toCollection(TreeSet::new));
         awaited = proposal == null
                 ? committed
                 : rules.awaited(committed, proposal.members().keySet());
@@ -164,7 +164,7 @@ final class SyncStateSet {
         awaitJoiner(nowNanos);
         Map<Long, Long> members = new TreeMap<>();
         committed.forEach(id -> members.put(id, 0L));
-        for (Member member : group.members()) {
+        for (GroupReplica member : group.members()) {
             if ((!member.inSync() || member.unsure()) && hasCaughtUp(member, nowNanos)) {
                 members.put(member.id(), member.incarnation());
             }
@@ -204,7 +204,7 @@ final class SyncStateSet {
         }
     }
 
-    private boolean hasCaughtUp(Member member, long nowNanos) {
+    private boolean hasCaughtUp(GroupReplica member, long nowNanos) {
         SlaveSession session = sender.sessionOf(member.id());
         return session != null
                 && !session.slave().learner()
@@ -214,7 +214,7 @@ final class SyncStateSet {
     }
 
     /** Whether a group has its minimum of sure copies without one replica. */
-    static boolean hasEnoughWithout(GroupState group, long replicaId) {
+    static boolean hasEnoughWithout(BrokerGroupState group, long replicaId) {
         long others = group.syncStateSet().stream()
                 .filter(member -> member.id() != replicaId && !member.unsure())
                 .count();

@@ -15,7 +15,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.DeleteSavedTail;
 import io.pharos.protocol.internal.mirror.GetGroupMembers;
@@ -118,7 +118,7 @@ final class MirrorHandlers {
         return onLoop(running, () -> {
             Region region = running.region();
             ReplicationStatus status = replica.status();
-            GroupState group = replica.group();
+            BrokerGroupState group = replica.group();
             ActiveRegion next = region.movingTo();
             GetMirrorStatus.Role role = status.master() ? GetMirrorStatus.Role.MASTER : GetMirrorStatus.Role.SLAVE;
             String problem = Stream.of(

@@ -1,7 +1,7 @@
 package io.pharos.broker.replication.mirror;
 
 import io.pharos.broker.replication.stream.ReplicationStatus;
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ public interface MirroredReplica {
 
     /** The last state from its controllers; null before the first. Thread-safe. */
     @Nullable
-    GroupState group();
+    BrokerGroupState group();
 
     /** Thread-safe. */
     List<String> controllers();

@@ -3,8 +3,8 @@ package io.pharos.broker.replication.mirror;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.broker.replication.stream.ReplicaContext;
 import io.pharos.protocol.frame.Quoted;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.mirror.GetRegion.Report;
@@ -162,7 +162,7 @@ public final class Region {
     }
 
     /** A sync state set at this region's controllers shows that it has the term of that epoch. */
-    public void learnFrom(GroupState group) {
+    public void learnFrom(BrokerGroupState group) {
         ActiveRegion own = new ActiveRegion(name(), ActiveRegion.termOf(group.masterEpoch()));
         ActiveRegion known = active;
         if (!group.syncStateSet().isEmpty() && (known == null || (own.term() >= known.term() && !own.equals(known)))) {
@@ -194,7 +194,7 @@ public final class Region {
      *
      * @param group at its controllers; null before their first response
      */
-    public boolean isStandby(@Nullable GroupState group) {
+    public boolean isStandby(@Nullable BrokerGroupState group) {
         ActiveRegion known = active;
         if (known != null && isForeign(known)) {
             return true;
@@ -247,7 +247,7 @@ public final class Region {
     }
 
     /** What this replica tells its controllers. */
-    public ReplicaHeartbeat.Mirror forHeartbeat(@Nullable GroupState group) {
+    public ReplicaHeartbeat.Mirror forHeartbeat(@Nullable BrokerGroupState group) {
         ActiveRegion known = active;
         ActiveRegion next = movingTo();
         long foreign = known != null && isForeign(known) ? known.term() : -1;
@@ -271,9 +271,9 @@ public final class Region {
     }
 
     /** What this replica tells other replicas and tools. Thread-safe. */
-    public Report report(@Nullable GroupState group) {
+    public Report report(@Nullable BrokerGroupState group) {
         ActiveRegion known = active;
-        Member master = group == null ? null : group.master();
+        GroupReplica master = group == null ? null : group.master();
         boolean leads = group != null
                 && master != null
                 && new ActiveRegion(name(), ActiveRegion.termOf(group.masterEpoch())).equals(known);
@@ -285,7 +285,7 @@ public final class Region {
                 group == null ? 0 : group.masterEpoch(),
                 group == null
                         ? List.of()
-                        : group.members().stream().map(Member::address).toList(),
+                        : group.members().stream().map(GroupReplica::address).toList(),
                 hasRecords(),
                 false);
     }

@@ -11,18 +11,18 @@ import io.pharos.broker.core.request.Stage;
 import io.pharos.broker.core.statelog.StateLog;
 import io.pharos.broker.replication.failover.LearnedControllers;
 import io.pharos.broker.replication.failover.MasterGate;
+import io.pharos.broker.replication.failover.MasterRouting;
 import io.pharos.broker.replication.failover.Replica;
 import io.pharos.broker.replication.failover.ReplicaFiles;
 import io.pharos.broker.replication.failover.ReplicaHost;
-import io.pharos.broker.replication.failover.Route;
 import io.pharos.broker.replication.failover.RouteHandover;
 import io.pharos.broker.replication.mirror.MirrorFeature;
 import io.pharos.broker.replication.mirror.Region;
 import io.pharos.broker.replication.stream.MasterHandlers;
 import io.pharos.broker.replication.stream.ReplicationStatus;
 import io.pharos.broker.storage.store.StorageFeature;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.remoting.Exchange;
@@ -148,8 +148,8 @@ final class ControlledRole implements RoleMode, ReplicaHost {
 
     @Override
     public List<String> members(long id) {
-        GroupState group = replica.group();
-        Member member = group == null ? null : group.member(id);
+        BrokerGroupState group = replica.group();
+        GroupReplica member = group == null ? null : group.member(id);
         return member == null ? List.of() : List.of(member.address());
     }
 
@@ -165,7 +165,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
 
     @Override
     public Map<String, String> details() {
-        GroupState group = replica.group();
+        BrokerGroupState group = replica.group();
         Map<String, String> details = new HashMap<>();
         details.put(RuntimeKeys.CONTROLLER_ADDR, String.join(";", replica.controllers()));
         details.put(RuntimeKeys.LOG_EPOCHS, Epoch.format(epochs()));
@@ -306,8 +306,8 @@ final class ControlledRole implements RoleMode, ReplicaHost {
     }
 
     @Override
-    public void route(Route route) {
-        if (route.kind() == Route.Kind.RELAY && status().master()) {
+    public void route(MasterRouting route) {
+        if (route.kind() == MasterRouting.Kind.RELAY && status().master()) {
             demotedNanos = replication.context.nowNanos();
         }
         gate.route(route);
@@ -333,7 +333,7 @@ final class ControlledRole implements RoleMode, ReplicaHost {
 
     /** The controllers empty the set when another replica reports that the other region has taken over. */
     private boolean hasMasterElsewhere() {
-        GroupState group = replica.group();
+        BrokerGroupState group = replica.group();
         return group != null
                 && (group.master() != null
                         || (mirror.isConfigured() && group.syncStateSet().isEmpty()));

@@ -13,7 +13,7 @@ import io.pharos.broker.replication.stream.FixedAcks;
 import io.pharos.broker.replication.stream.FixedSlave;
 import io.pharos.broker.replication.stream.GroupDirectory;
 import io.pharos.broker.replication.stream.KnownSlaves;
-import io.pharos.broker.replication.stream.Promotion;
+import io.pharos.broker.replication.stream.PromotionRecord;
 import io.pharos.broker.replication.stream.ReplicaContext;
 import io.pharos.broker.replication.stream.ReplicationStatus;
 import io.pharos.broker.storage.store.StorageFeature;
@@ -57,7 +57,7 @@ final class FixedRole implements RoleMode {
     private final Path replicaFiles;
     private volatile FixedAcks acks;
     private volatile @Nullable FixedSlave slave;
-    private volatile @Nullable Promotion promotion;
+    private volatile @Nullable PromotionRecord promotion;
     private volatile ReplicationStatus masterStatus;
     private long statusNanos;
     private long refusals;
@@ -169,14 +169,14 @@ final class FixedRole implements RoleMode {
     }
 
     /** Sets the record by which this broker is the master. */
-    void replacedApacheMaster(Promotion recorded) {
+    void replacedApacheMaster(PromotionRecord recorded) {
         promotion = recorded;
     }
 
     /**
      * Turns the slave into a master, which stays registered as a slave. It must have its master's whole log. Blocks.
      */
-    void promote(Promotion recorded) throws IOException {
+    void promote(PromotionRecord recorded) throws IOException {
         FixedSlave current = slave;
         if (current != null && !current.stop()) {
             throw new IOException("replication did not stop; check the disk, and restart this broker");
@@ -237,7 +237,7 @@ final class FixedRole implements RoleMode {
     @Override
     public void start() {
         FixedSlave current = slave;
-        Promotion recorded = promotion;
+        PromotionRecord recorded = promotion;
         if (current != null) {
             replication.nameServers.announce(config.get(ReplicationKeys.BROKER_ID), 0, null, current::registered);
             replication.polling.every(TABLE_POLL, current::pollTables);
@@ -290,7 +290,7 @@ final class FixedRole implements RoleMode {
     @Override
     public ReplicationStatus status() {
         FixedSlave current = slave;
-        Promotion recorded = promotion;
+        PromotionRecord recorded = promotion;
         if (current != null) {
             return current.status();
         }

@@ -6,7 +6,7 @@ import io.pharos.broker.core.feature.Contributions;
 import io.pharos.broker.core.feature.Feature;
 import io.pharos.broker.core.request.Action;
 import io.pharos.broker.replication.stream.ApacheMaster;
-import io.pharos.broker.replication.stream.Promotion;
+import io.pharos.broker.replication.stream.PromotionRecord;
 import io.pharos.broker.storage.takeover.UnacknowledgedPops;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Reply;
@@ -39,7 +39,7 @@ public final class MigrationFeature implements Feature {
     private static final Duration STEP = Duration.ofMillis(1_500);
 
     private final ReplicationFeature replication;
-    private final Promotion promotion;
+    private final PromotionRecord promotion;
     private final @Nullable FixedRole role;
 
     /** Belongs to the log of {@link #scanned}: a new connection may find another one. */
@@ -47,7 +47,7 @@ public final class MigrationFeature implements Feature {
 
     private @Nullable ApacheMaster scanned;
 
-    public MigrationFeature(ReplicationFeature replication, Promotion promotion) {
+    public MigrationFeature(ReplicationFeature replication, PromotionRecord promotion) {
         this.replication = replication;
         this.promotion = promotion;
         role = replication.mode instanceof FixedRole fixed ? fixed : null;

@@ -62,7 +62,7 @@ public final class ApacheMaster {
     private final Peers peers;
     private final ReplicaLog log;
     private final Tables tables;
-    private final ApacheTables copies;
+    private final ApacheTableSync copies;
     private volatile long end = -1;
     private volatile boolean following;
     private volatile boolean stopped;
@@ -76,7 +76,7 @@ public final class ApacheMaster {
         this.peers = peers;
         this.log = log;
         this.tables = tables;
-        copies = new ApacheTables(tables.topics, tables.groups);
+        copies = new ApacheTableSync(tables.topics, tables.groups);
     }
 
     /** Whether a master is Apache RocketMQ's. One that does not report its kind is assumed to be a Pharos master. */

@@ -3,8 +3,8 @@ package io.pharos.broker.replication.stream;
 import io.pharos.broker.core.statelog.GroupLevel;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class ReplicaLevels {
     }
 
     /** The other members of a group under a controller. An older controller knows no levels, so sessions count first. */
-    public List<GroupLevel.Peer> peersIn(@Nullable GroupState group) {
+    public List<GroupLevel.Peer> peersIn(@Nullable BrokerGroupState group) {
         return group == null
                 ? List.of()
                 : group.members().stream()
@@ -68,7 +68,7 @@ public final class ReplicaLevels {
                         .toList();
     }
 
-    private int levelOf(Member member) {
+    private int levelOf(GroupReplica member) {
         OpenReplication slave = latest.get(member.id());
         return slave != null && slave.incarnation() >= member.incarnation()
                 ? slave.build().featureLevel()

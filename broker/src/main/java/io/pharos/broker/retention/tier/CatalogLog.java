@@ -3,8 +3,8 @@ package io.pharos.broker.retention.tier;
 import io.pharos.broker.core.statelog.StateLog;
 import io.pharos.store.StoreRefused;
 import io.pharos.store.replica.ReplicaLog;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
+import io.pharos.store.tier.ObjectCatalog;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +27,7 @@ final class CatalogLog {
         this.log = log;
     }
 
-    Catalog catalog() {
+    ObjectCatalog catalog() {
         return tier.catalog();
     }
 

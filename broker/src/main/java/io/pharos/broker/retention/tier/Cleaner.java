@@ -3,9 +3,9 @@ package io.pharos.broker.retention.tier;
 import io.pharos.store.object.NoSuchObjectException;
 import io.pharos.store.queue.Expiry;
 import io.pharos.store.queue.QueueKey;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
 import io.pharos.store.tier.CorruptPackException;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackName;
 import io.pharos.store.tier.QueueSpan;
@@ -51,7 +51,7 @@ final class Cleaner {
     }
 
     /** The last backup lists the packs that have expired since, so a restore needs them until the next one. */
-    static boolean waitsForBackup(String key, Catalog.Tombstone tombstone, List<Catalog.Backup> backups) {
+    static boolean waitsForBackup(String key, ObjectCatalog.Tombstone tombstone, List<ObjectCatalog.Backup> backups) {
         return key.startsWith(PackName.PREFIX)
                 && tombstone.abandonedMillis() < 0
                 && !backups.isEmpty()
@@ -109,7 +109,7 @@ final class Cleaner {
     }
 
     private boolean tryExpire(Pack pack, Map<QueueKey, Long> waiting) throws IOException {
-        Catalog catalog = log.catalog();
+        ObjectCatalog catalog = log.catalog();
         List<QueueSpan> spans;
         Stream<String> topics;
         try {
@@ -147,10 +147,10 @@ final class Cleaner {
     }
 
     private boolean delete() throws IOException {
-        Catalog catalog = log.catalog();
+        ObjectCatalog catalog = log.catalog();
         // A standby that lacks a tombstone still lists the object, and would need it after a promotion.
         long copiedTo = standbys.copiedTo();
-        List<Map.Entry<String, Catalog.Tombstone>> due = catalog.tombstones().entrySet().stream()
+        List<Map.Entry<String, ObjectCatalog.Tombstone>> due = catalog.tombstones().entrySet().stream()
                 .filter(tombstone -> tombstone.getValue().offset() < copiedTo)
                 .filter(tombstone -> !(context.settings().backup()
                         && waitsForBackup(tombstone.getKey(), tombstone.getValue(), catalog.backups())))
@@ -164,7 +164,7 @@ final class Cleaner {
         // No power failure may undo a tombstone whose object is gone.
         context.store().log().flush();
         List<String> done = new ArrayList<>();
-        for (Map.Entry<String, Catalog.Tombstone> tombstone : due) {
+        for (Map.Entry<String, ObjectCatalog.Tombstone> tombstone : due) {
             log.requireMaster();
             boolean isFinal = isFinal(tombstone.getValue());
             context.objects().delete(tombstone.getKey());
@@ -177,7 +177,7 @@ final class Cleaner {
         return due.size() == MAX_PER_STEP;
     }
 
-    private boolean isFinal(Catalog.Tombstone tombstone) {
+    private boolean isFinal(ObjectCatalog.Tombstone tombstone) {
         return tombstone.abandonedMillis() < 0
                 || tombstone.abandonedMillis()
                         <= context.store()

@@ -3,8 +3,8 @@ package io.pharos.broker.retention.tier;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.store.object.NoSuchObjectException;
 import io.pharos.store.object.ObjectStore;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param broker the cluster and the broker name, which tell copies of one data directory apart. Empty after a restore
  */
-record Owner(Catalog.Identity identity, String broker) {
+record Owner(ObjectCatalog.Identity identity, String broker) {
     static final String KEY = "owner";
 
     private static final Pattern FORMAT =
@@ -39,7 +39,7 @@ record Owner(Catalog.Identity identity, String broker) {
                     "the object " + KEY + " in " + objects.url()
                             + " is corrupt, or no broker wrote it; check tieredStoreUrl, and if that is right, delete the object");
         }
-        return new Owner(new Catalog.Identity(text.group(1), Integer.parseInt(text.group(2))), text.group(3));
+        return new Owner(new ObjectCatalog.Identity(text.group(1), Integer.parseInt(text.group(2))), text.group(3));
     }
 
     void write(ObjectStore objects) throws IOException {
@@ -55,7 +55,7 @@ record Owner(Catalog.Identity identity, String broker) {
     }
 
     /** Whether this is the group's owner, as far as a replica that may not have the claim yet can tell. */
-    boolean isOf(Catalog catalog, TierSettings settings) {
+    boolean isOf(ObjectCatalog catalog, TierSettings settings) {
         return broker.equals(brokerOf(settings)) && (catalog.identity() == null || identity.equals(catalog.identity()));
     }
 
@@ -64,7 +64,7 @@ record Owner(Catalog.Identity identity, String broker) {
     }
 
     /** A copy of a store, such as a drill, would find its objects too, so only an operator can tell who the owner is. */
-    private static IOException missing(ObjectStore objects, Catalog catalog, String broker) throws IOException {
+    private static IOException missing(ObjectStore objects, ObjectCatalog catalog, String broker) throws IOException {
         List<Pack> packs = catalog.packs();
         String newest = packs.isEmpty()
                 ? catalog.backups().get(catalog.backups().size() - 1).key()
@@ -84,15 +84,15 @@ record Owner(Catalog.Identity identity, String broker) {
     static void require(ObjectStore objects, CatalogLog log, TierSettings settings) throws IOException {
         String broker = brokerOf(settings);
         Owner owner = read(objects);
-        Catalog catalog = log.catalog();
+        ObjectCatalog catalog = log.catalog();
         if (owner == null && !(catalog.packs().isEmpty() && catalog.backups().isEmpty())) {
             throw missing(objects, catalog, broker);
         }
         if (owner == null && catalog.identity() == null) {
             log.commit(new CatalogChange.Claim(
-                    new Catalog.Identity(UUID.randomUUID().toString(), 0)));
+                    new ObjectCatalog.Identity(UUID.randomUUID().toString(), 0)));
         }
-        Catalog.Identity own = catalog.identity();
+        ObjectCatalog.Identity own = catalog.identity();
         if (own != null
                 && (owner == null
                         || owner.equals(new Owner(own, ""))

@@ -4,7 +4,7 @@ import io.pharos.base.FileOps;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.store.object.ObjectInfo;
 import io.pharos.store.object.ObjectStore;
-import io.pharos.store.tier.Catalog;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackName;
 import java.io.IOException;
@@ -164,7 +164,7 @@ public final class Restore {
         BackupManifest manifest = BackupManifest.readFrom(staged);
         TierState state = new TierState();
         state.restore(Files.readAllBytes(staged.resolve(TierState.NAME)));
-        Catalog catalog = state.catalog();
+        ObjectCatalog catalog = state.catalog();
         Set<String> stored =
                 objects.list(PackName.PREFIX).stream().map(ObjectInfo::key).collect(Collectors.toSet());
         List<String> missing = catalog.packs().stream()
@@ -179,8 +179,8 @@ public final class Restore {
         int generation = Math.max(
                 Objects.requireNonNull(catalog.identity()).generation(),
                 owner == null ? 0 : owner.identity().generation());
-        Catalog.Identity identity = new Catalog.Identity(UUID.randomUUID().toString(), generation + 1);
-        catalog.continueAs(identity, new Catalog.Backup(key, manifest.offset(), manifest.millis()));
+        ObjectCatalog.Identity identity = new ObjectCatalog.Identity(UUID.randomUUID().toString(), generation + 1);
+        catalog.continueAs(identity, new ObjectCatalog.Backup(key, manifest.offset(), manifest.millis()));
         FileOps.system().writeAndSync(staged.resolve(TierState.NAME), TierState.encode(catalog));
         if (takeOver) {
             if (owner != null) {

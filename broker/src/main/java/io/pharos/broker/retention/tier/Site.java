@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.store.object.NoSuchObjectException;
 import io.pharos.store.object.ObjectStore;
-import io.pharos.store.tier.Catalog;
+import io.pharos.store.tier.ObjectCatalog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -29,7 +29,7 @@ public record Site(String directory, List<String> nameServers) {
     static final String KEY = "site";
 
     /** Throws if the store has last been the master at an unrelated site. */
-    void check(ObjectStore objects, Catalog.@Nullable Identity store) throws IOException {
+    void check(ObjectStore objects, ObjectCatalog.@Nullable Identity store) throws IOException {
         List<String> last = read(objects);
         if (store == null
                 || nameServers.isEmpty()
@@ -45,7 +45,7 @@ public record Site(String directory, List<String> nameServers) {
     }
 
     /** Only for the owner of the prefix. */
-    void record(ObjectStore objects, Catalog.Identity store) throws IOException {
+    void record(ObjectStore objects, ObjectCatalog.Identity store) throws IOException {
         List<String> lines = new ArrayList<>(List.of(store.id()));
         lines.addAll(names());
         if (!nameServers.isEmpty() && !lines.equals(read(objects))) {

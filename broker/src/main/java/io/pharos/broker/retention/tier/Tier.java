@@ -9,8 +9,8 @@ import io.pharos.broker.core.statelog.StateLog;
 import io.pharos.store.MessageStore;
 import io.pharos.store.object.ObjectStore;
 import io.pharos.store.queue.QueueKey;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackReader;
 import io.pharos.store.tier.TierPools;
@@ -44,7 +44,7 @@ public final class Tier implements MasterService, AutoCloseable {
     private final @Nullable TierContext context;
     private final TierPools pools;
     private final TierReader reader;
-    private final Backlog backlog;
+    private final OldestRecord backlog;
     private final UploadedByMaster uploadedByMaster = new UploadedByMaster();
     private final LongAdder uploadFailures = new LongAdder();
     private final ExtensionPoint<StandbyProgress> standbys = new ExtensionPoint<>(StandbyProgress.class);
@@ -56,7 +56,7 @@ public final class Tier implements MasterService, AutoCloseable {
      *
      * @param obsolete the identity of a catalog that is to be forgotten
      */
-    private record Term(CatalogLog log, @Nullable TierMaster work, Catalog.@Nullable Identity obsolete) {}
+    private record Term(CatalogLog log, @Nullable TierMaster work, ObjectCatalog.@Nullable Identity obsolete) {}
 
     /**
      * Attaches the tier to a store, before the state log starts.
@@ -98,7 +98,7 @@ public final class Tier implements MasterService, AutoCloseable {
                         mayGrow,
                         clock);
         reader = new TierReader(state::catalog, context == null ? null : context.packs(), pools.prefetches(), clock);
-        backlog = new Backlog(store.log(), state);
+        backlog = new OldestRecord(store.log(), state);
         tidyNanos = clock.monotonicNanos();
         store.localTier()
                 .attach(
@@ -133,7 +133,7 @@ public final class Tier implements MasterService, AutoCloseable {
 
     /** After the state log has started: lets queues that have lost their files continue after their messages in the tier. */
     public void resumeLostQueues() throws IOException {
-        Catalog catalog = state.catalog();
+        ObjectCatalog catalog = state.catalog();
         if (settings.detach() || store.logEnd() == store.logStart()) {
             return;
         }
@@ -161,7 +161,7 @@ public final class Tier implements MasterService, AutoCloseable {
         uploadedByMaster.forget();
         reader.setCatalogLags(false);
         CatalogLog changes = new CatalogLog(log, state, store.log());
-        Catalog catalog = state.catalog();
+        ObjectCatalog catalog = state.catalog();
         // New messages would get the offsets of uploaded ones, and would count as uploaded.
         boolean lostLog = catalog.uploadedTo() > store.logEnd();
         if (lostLog) {
@@ -184,9 +184,9 @@ public final class Tier implements MasterService, AutoCloseable {
      * bucket's owner has a later generation than its catalog. Does not wait for the record.
      */
     public void claimNextGeneration() {
-        Catalog.Identity own = state.catalog().identity();
+        ObjectCatalog.Identity own = state.catalog().identity();
         if (own != null) {
-            CatalogChange claim = new CatalogChange.Claim(new Catalog.Identity(own.id(), own.generation() + 1));
+            CatalogChange claim = new CatalogChange.Claim(new ObjectCatalog.Identity(own.id(), own.generation() + 1));
             for (byte[] record : TierState.recordsOf(claim, Integer.MAX_VALUE)) {
                 var unused = log.commit(state, record);
             }
@@ -243,7 +243,7 @@ public final class Tier implements MasterService, AutoCloseable {
 
     /** Never calls the object store, but may read the local disk. */
     public TierStatus status() {
-        Catalog catalog = state.catalog();
+        ObjectCatalog catalog = state.catalog();
         String problem = problem();
         long oldest = -1;
         try {
@@ -252,7 +252,7 @@ public final class Tier implements MasterService, AutoCloseable {
             problem = "the commit log cannot be read: " + unreadable.getMessage();
         }
         List<Pack> packs = catalog.packs();
-        List<Catalog.Backup> backups = catalog.backups();
+        List<ObjectCatalog.Backup> backups = catalog.backups();
         return new TierStatus(
                 context == null ? "" : context.objects().url(),
                 settings.backup(),

@@ -7,9 +7,9 @@ import io.pharos.broker.core.statelog.StateComponent;
 import io.pharos.broker.core.statelog.UnknownStateException;
 import io.pharos.broker.core.statelog.WayBack;
 import io.pharos.protocol.json.Json;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
-import io.pharos.store.tier.Compression;
+import io.pharos.store.tier.ObjectCatalog;
+import io.pharos.store.tier.ZstdFrames;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Catalog} as replicated state. A change is compressed, and split into as many records as it needs. Each record is a
+ * The {@link ObjectCatalog} as replicated state. A change is compressed, and split into as many records as it needs. Each record is a
  * byte of flags, the change's random id, and a part. The change takes effect with its last part.
  */
 final class TierState implements StateComponent {
@@ -37,10 +37,10 @@ final class TierState implements StateComponent {
 
     private final ByteArrayOutputStream parts = new ByteArrayOutputStream();
     private long partsId;
-    private volatile Catalog catalog = new Catalog();
+    private volatile ObjectCatalog catalog = new ObjectCatalog();
     private volatile long persistedUploadedTo;
 
-    Catalog catalog() {
+    ObjectCatalog catalog() {
         return catalog;
     }
 
@@ -50,7 +50,7 @@ final class TierState implements StateComponent {
     }
 
     static List<byte[]> recordsOf(CatalogChange change, int partBytes) {
-        byte[] bytes = Compression.compress(change.encode());
+        byte[] bytes = ZstdFrames.compress(change.encode());
         long id = ThreadLocalRandom.current().nextLong();
         List<byte[]> records = new ArrayList<>();
         for (int from = 0; from < bytes.length; from += partBytes) {
@@ -97,7 +97,7 @@ final class TierState implements StateComponent {
             parts.reset();
             partsId = 0;
             try {
-                catalog.apply(CatalogChange.decode(Compression.expand(whole)), offset);
+                catalog.apply(CatalogChange.decode(ZstdFrames.expand(whole)), offset);
             } catch (CatalogChange.UnknownKindException newer) {
                 throw UnknownStateException.ofKind("tier", newer.kind());
             } catch (IOException malformed) {
@@ -113,7 +113,7 @@ final class TierState implements StateComponent {
 
     @Override
     public void restore(byte @Nullable [] snapshot) throws IOException {
-        restoreFrom(new ByteArrayInputStream(snapshot == null ? encode(new Catalog()) : snapshot));
+        restoreFrom(new ByteArrayInputStream(snapshot == null ? encode(new ObjectCatalog()) : snapshot));
     }
 
     @Override
@@ -128,13 +128,13 @@ final class TierState implements StateComponent {
             partsId = in.int64();
             parts.reset();
             parts.writeBytes(in.raw(in.int32()));
-            catalog = Catalog.readFrom(in.restAsStream());
+            catalog = ObjectCatalog.readFrom(in.restAsStream());
         });
     }
 
     @Override
     public Snapshot snapshot() {
-        Catalog copy = catalog.copy();
+        ObjectCatalog copy = catalog.copy();
         long id = partsId;
         byte[] incomplete = parts.toByteArray();
         return new Snapshot() {
@@ -155,7 +155,7 @@ final class TierState implements StateComponent {
         };
     }
 
-    private static void write(long id, byte[] incomplete, Catalog catalog, OutputStream target) throws IOException {
+    private static void write(long id, byte[] incomplete, ObjectCatalog catalog, OutputStream target) throws IOException {
         target.write(FORMAT.encoder()
                 .int64(id)
                 .int32(incomplete.length)
@@ -166,7 +166,7 @@ final class TierState implements StateComponent {
 
     /** Writes a snapshot of the catalog as it is now. */
     void writeCatalog(OutputStream out) throws IOException {
-        Catalog copy;
+        ObjectCatalog copy;
         synchronized (this) {
             copy = catalog.copy();
         }
@@ -174,7 +174,7 @@ final class TierState implements StateComponent {
     }
 
     /** The snapshot of a catalog. */
-    static byte[] encode(Catalog catalog) throws IOException {
+    static byte[] encode(ObjectCatalog catalog) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         write(0, new byte[0], catalog, bytes);
         return bytes.toByteArray();

@@ -2,8 +2,8 @@ package io.pharos.broker.retention.tier;
 
 import io.pharos.store.object.NoSuchObjectException;
 import io.pharos.store.object.ObjectStore;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CorruptPackException;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackReader;
 import java.io.IOException;
@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 public record TierVerification(
         long packs, long bytes, List<String> missing, List<String> corrupt, List<String> strays) {
     /** Lists the objects, and with {@code deep} also checks all their bytes. Uploads and deletions may continue meanwhile. */
-    static TierVerification of(ObjectStore objects, Supplier<Catalog> catalog, boolean deep) throws IOException {
+    static TierVerification of(ObjectStore objects, Supplier<ObjectCatalog> catalog, boolean deep) throws IOException {
         List<Pack> packs = catalog.get().packs();
-        List<Catalog.Backup> backups = catalog.get().backups();
+        List<ObjectCatalog.Backup> backups = catalog.get().backups();
         Set<String> known = keysOf(catalog.get());
         Map<String, Long> sizes = new HashMap<>();
         objects.list("").forEach(object -> sizes.put(object.key(), object.size()));
@@ -41,7 +41,7 @@ public record TierVerification(
                 corrupt.add(pack.key());
             }
         }
-        for (Catalog.Backup backup : backups) {
+        for (ObjectCatalog.Backup backup : backups) {
             Long size = sizes.get(backup.key());
             if (size == null) {
                 missing.add(backup.key());
@@ -71,7 +71,7 @@ public record TierVerification(
     }
 
     /** A backup that was replaced since the listing is gone, and no longer among the live keys. */
-    private static boolean isIntact(ObjectStore objects, Catalog.Backup backup, long size) throws IOException {
+    private static boolean isIntact(ObjectStore objects, ObjectCatalog.Backup backup, long size) throws IOException {
         try {
             return BackupArchive.download(objects, backup.key(), size, OutputStream.nullOutputStream());
         } catch (NoSuchObjectException deleted) {
@@ -79,14 +79,14 @@ public record TierVerification(
         }
     }
 
-    private static Set<String> liveKeysOf(Catalog catalog) {
+    private static Set<String> liveKeysOf(ObjectCatalog catalog) {
         Set<String> keys = new HashSet<>();
         catalog.packs().forEach(pack -> keys.add(pack.key()));
         catalog.backups().forEach(backup -> keys.add(backup.key()));
         return keys;
     }
 
-    private static Set<String> keysOf(Catalog catalog) {
+    private static Set<String> keysOf(ObjectCatalog catalog) {
         List<String> intended = catalog.intended();
         Set<String> keys = liveKeysOf(catalog);
         keys.addAll(intended);

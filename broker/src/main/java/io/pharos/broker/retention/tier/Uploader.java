@@ -5,13 +5,13 @@ import io.pharos.broker.storage.store.MessageLookup;
 import io.pharos.store.MessageStore;
 import io.pharos.store.queue.QueueKey;
 import io.pharos.store.replica.ReplicaLog;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
+import io.pharos.store.tier.LogWindow;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackName;
 import io.pharos.store.tier.PackWriter;
 import io.pharos.store.tier.QueueSpan;
-import io.pharos.store.tier.Window;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -39,8 +39,8 @@ final class Uploader {
     private final TierContext context;
     private final CatalogLog log;
     private final ReplicaLog local;
-    private final Backlog windows;
-    private final Backlog backups;
+    private final OldestRecord windows;
+    private final OldestRecord backups;
 
     /** The state for the next backup, which waits until the log before it is uploaded. */
     private @Nullable BackupManifest captured;
@@ -63,8 +63,8 @@ final class Uploader {
         this.context = context;
         this.log = log;
         local = context.store().log();
-        windows = new Backlog(local, context.tier());
-        backups = new Backlog(local, context.tier());
+        windows = new OldestRecord(local, context.tier());
+        backups = new OldestRecord(local, context.tier());
     }
 
     /**
@@ -132,11 +132,11 @@ final class Uploader {
     }
 
     private boolean isBackupDue(boolean now) throws IOException {
-        List<Catalog.Backup> stored = log.catalog().backups();
+        List<ObjectCatalog.Backup> stored = log.catalog().backups();
         if (!context.settings().backup() || stored.isEmpty()) {
             return context.settings().backup();
         }
-        Catalog.Backup last = stored.get(stored.size() - 1);
+        ObjectCatalog.Backup last = stored.get(stored.size() - 1);
         boolean holdsPacks = log.catalog().tombstones().entrySet().stream()
                 .anyMatch(tombstone -> Cleaner.waitsForBackup(tombstone.getKey(), tombstone.getValue(), stored));
         long oldest = holdsPacks || last.offset() < local.start() ? last.millis() : backups.oldestMillis(last.offset());
@@ -179,7 +179,7 @@ final class Uploader {
     }
 
     private Upload prepareWindow(long limit, Path spool) throws IOException {
-        Catalog catalog = log.catalog();
+        ObjectCatalog catalog = log.catalog();
         long previous = catalog.uploadedTo();
         MessageStore store = context.store();
         if (previous > 0 && previous < local.start()) {
@@ -188,7 +188,7 @@ final class Uploader {
                     previous,
                     local.start());
         }
-        Window window = new Window(local, store.localTier(), Math.max(previous, local.start()));
+        LogWindow window = new LogWindow(local, store.localTier(), Math.max(previous, local.start()));
         MessageLookup lookup = new MessageLookup(store);
         window.extend(Math.min(limit, window.from() + (windowBytes() >> halvings)), record -> {
             String topic = record.topic();
@@ -235,7 +235,7 @@ final class Uploader {
                 directory, file, generation(), manifest.offset(), BackupArchive.nextSequence(context.objects()));
         return new Upload(
                 new LinkedHashMap<>(Map.of(key, file)),
-                new CatalogChange.CommitBackup(new Catalog.Backup(key, manifest.offset(), manifest.millis())));
+                new CatalogChange.CommitBackup(new ObjectCatalog.Backup(key, manifest.offset(), manifest.millis())));
     }
 
     private void announce(Upload upload) throws IOException {

@@ -38,7 +38,7 @@ record DedupReplies(Send send, long windowMillis) {
      *
      * @param appended null if no message was new
      */
-    Reply mixed(Verdict verdict, @Nullable Appended appended) {
+    Reply mixed(DuplicateCheck verdict, @Nullable Appended appended) {
         StringJoiner ids = new StringJoiner(",");
         List<Deduplication.Receipt> receipts = new ArrayList<>(verdict.size());
         int code = appended == null ? ResponseCode.SUCCESS : StoreResponses.codeOf(appended);

@@ -103,7 +103,7 @@ public final class Deduplicator implements MasterService {
     /** Stores the new messages before it returns, through the state log, and makes the response. */
     @FunctionalInterface
     public interface Outcome {
-        CompletionStage<Reply> apply(Verdict verdict);
+        CompletionStage<Reply> apply(DuplicateCheck verdict);
     }
 
     /** The messages of one request, with their ids, and what other broker groups have stored with those. */
@@ -295,7 +295,7 @@ public final class Deduplicator implements MasterService {
             if (!ids.isComplete()) {
                 throw unavailable("the deduplication index is being rebuilt; send it again, or check the broker's log");
             }
-            Verdict verdict = decide(send, claim, candidates);
+            DuplicateCheck verdict = decide(send, claim, candidates);
             if (!verdict.fresh().isEmpty()) {
                 limit.require(send.topic(), verdict.fresh().size(), ResponseCode.SERVICE_NOT_AVAILABLE);
                 state.requireLevel(ids);
@@ -322,12 +322,12 @@ public final class Deduplicator implements MasterService {
         }
     }
 
-    private Verdict decide(Send send, Claims.Claim claim, Set<Long> candidates) {
+    private DuplicateCheck decide(Send send, Claims.Claim claim, Set<Long> candidates) {
         int size = send.messages.size();
         Map<DedupId, Integer> first = !claim.hasEqualHashes && candidates.isEmpty() ? null : firstPositions(send);
         Map<DedupId, MessageRecord> stored =
                 first == null ? Map.of() : findStored(send.topic(), send.windowMillis, first.keySet(), candidates);
-        Verdict verdict = new Verdict(size);
+        DuplicateCheck verdict = new DuplicateCheck(size);
         for (int i = 0; i < size; i++) {
             Message message = send.messages.get(i);
             DedupId id = send.ids.get(i);

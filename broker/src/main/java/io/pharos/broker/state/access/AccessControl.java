@@ -173,7 +173,7 @@ public final class AccessControl implements AccessGuard {
     RequestFailed refuse(Denial denial, Connection connection) {
         String withheld = accounts.withheld();
         if (withheld != null && !denial.user().isEmpty() && accounts.find(denial.user()) == null) {
-            return new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, withheld, ClusterUsers.NO_USERS_FIELD);
+            return new RequestFailed(ResponseCode.SERVICE_NOT_AVAILABLE, withheld, PeerUsers.NO_USERS_FIELD);
         }
         if (!denial.user().isEmpty()
                 && replica.orElse(NewReplica.NEVER).isEmpty()

@@ -51,7 +51,7 @@ public final class FirstUsers {
     public synchronized void start(boolean isLogEmpty) {
         isPending = isLogEmpty || Files.exists(marker);
         if (isPending && accounts.lacksConfigured() && !context.config().get().get(AccessKeys.ALLOW_WEAKER)) {
-            accounts.withhold(ClusterUsers.NO_USERS);
+            accounts.withhold(PeerUsers.NO_USERS);
             decide();
             mark(isPending);
         } else if (isPending) {
@@ -91,16 +91,16 @@ public final class FirstUsers {
         BrokerConfig config = context.config().get();
         try (RemotingClient client =
                 new RemotingClient("first-users", RemotingSetup.ofClient(config), context.clock(), context.timer())) {
-            ClusterUsers.Verdict verdict = new ClusterUsers(
+            PeerUsers.Verdict verdict = new PeerUsers(
                             config, new RemotingPeers(client, null), server == null ? null : server.get())
                     .ask();
-            if (verdict instanceof ClusterUsers.Copy copy) {
+            if (verdict instanceof PeerUsers.Copy copy) {
                 accounts.startWith(copy.users().stream()
                         .filter(user -> accounts.configuredBy(user.name()) != null
                                 || (user.user().isSuper() && accounts.inFiles(user.name()) == null))
                         .map(transfer::open)
                         .toList());
-            } else if (verdict instanceof ClusterUsers.Unknown unknown) {
+            } else if (verdict instanceof PeerUsers.Unknown unknown) {
                 isDenied = unknown.isDenied();
                 keepWaiting(unknown.reason());
             } else if (accounts.withheld() != null) {
@@ -113,7 +113,7 @@ public final class FirstUsers {
     }
 
     private void keepWaiting(String reason) {
-        String problem = ClusterUsers.NO_USERS + ": " + reason;
+        String problem = PeerUsers.NO_USERS + ": " + reason;
         if (accounts.withheld() != null && !problem.equals(accounts.withheld())) {
             LOG.warn("configured users not applied reason=[{}]", Quoted.boundedReason(problem));
             accounts.withhold(problem);

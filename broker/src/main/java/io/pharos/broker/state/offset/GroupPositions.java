@@ -2,18 +2,18 @@ package io.pharos.broker.state.offset;
 
 import io.pharos.base.Clock;
 import io.pharos.broker.state.position.Break;
-import io.pharos.broker.state.position.Caller;
-import io.pharos.broker.state.position.Caller.Client;
 import io.pharos.broker.state.position.CommitResult;
-import io.pharos.broker.state.position.Decisions;
-import io.pharos.broker.state.position.Decisions.Claim;
 import io.pharos.broker.state.position.EndLookups;
 import io.pharos.broker.state.position.Generations;
 import io.pharos.broker.state.position.Generations.Evidence;
-import io.pharos.broker.state.position.Handover;
 import io.pharos.broker.state.position.Position;
+import io.pharos.broker.state.position.PositionRules;
+import io.pharos.broker.state.position.PositionRules.Claim;
 import io.pharos.broker.state.position.Positions;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.QueueCaller.Client;
 import io.pharos.broker.state.position.QueueEnds;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.broker.state.position.StaleCommits;
 import io.pharos.broker.state.position.Starts;
@@ -84,34 +84,34 @@ final class GroupPositions implements Positions {
     }
 
     @Override
-    public boolean mayBlock(Caller caller, long offset) {
+    public boolean mayBlock(QueueCaller caller, long offset) {
         return Generations.mayBlock(evidenceForPull(identified(caller), offset), offset)
-                || (caller.kind() == Caller.Kind.BROADCAST && endLookups.startsAtEnd(caller, offset));
+                || (caller.kind() == QueueCaller.Kind.BROADCAST && endLookups.startsAtEnd(caller, offset));
     }
 
     @Override
-    public boolean isDoubted(Caller sender, long offset) {
-        Caller caller = identified(sender);
+    public boolean isDoubted(QueueCaller sender, long offset) {
+        QueueCaller caller = identified(sender);
         return offset > validToForPull(caller, evidenceForPull(caller, offset), offset);
     }
 
-    private long validToForPull(Caller caller, Evidence evidence, long offset) {
+    private long validToForPull(QueueCaller caller, Evidence evidence, long offset) {
         return evidence.isCurrent() ? Long.MAX_VALUE : generations.validTo(caller, evidence, offset);
     }
 
     /** An application whose group has no offset keeps its own. They outlive its client id, so the group identifies it. */
-    private Caller identified(Caller caller) {
+    private QueueCaller identified(QueueCaller caller) {
         return hasOwnOffsets(caller) ? caller.withClientId("") : caller;
     }
 
-    private boolean hasOwnOffsets(Caller caller) {
+    private boolean hasOwnOffsets(QueueCaller caller) {
         return caller.client() == Client.APPLICATION
-                && caller.kind() == Caller.Kind.POLL
+                && caller.kind() == QueueCaller.Kind.POLL
                 && offsets.find(caller.group(), caller.topic(), caller.queueId())
                         .isEmpty();
     }
 
-    private Evidence evidenceForPull(Caller caller, long offset) {
+    private Evidence evidenceForPull(QueueCaller caller, long offset) {
         // The queues of a slave may still be shorter than those that the caller has read.
         boolean isAfterEnd = offsets.isMaster() && offset > bounds.maxOffset(caller.topic(), caller.queueId());
         return isAfterEnd ? generations.evidenceAfterEnd(caller, offset) : generations.evidence(caller, offset);
@@ -119,8 +119,8 @@ final class GroupPositions implements Positions {
 
     @Override
     public @Nullable Redirect pull(
-            Caller sender, long offset, boolean isContinuation, Decisions.Buffer buffer, SubscriptionTime subscribed) {
-        Caller caller = identified(sender);
+            QueueCaller sender, long offset, boolean isContinuation, PositionRules.Buffer buffer, SubscriptionTime subscribed) {
+        QueueCaller caller = identified(sender);
         // Read first, so that a break in between leaves the caller in doubt.
         String generation = generation(caller.topic());
         Evidence evidence = evidenceForPull(caller, offset);
@@ -140,15 +140,15 @@ final class GroupPositions implements Positions {
         endLookups.served(caller);
         generations.takeRedirect(caller).ifPresent(target -> reportIfIgnored(caller, offset, target));
         // The doubt about its commits ends with the connection, so its next connection must be checked again.
-        boolean isUnsettled = caller.kind() == Caller.Kind.LITE_PULL && staleCommits.hasOldOffsets(caller);
+        boolean isUnsettled = caller.kind() == QueueCaller.Kind.LITE_PULL && staleCommits.hasOldOffsets(caller);
         generations.served(
                 isUnsettled ? caller.withClientId(null) : caller, generation, Math.max(offset, evidence.received()));
         return null;
     }
 
     /** Where a consumer belongs that has found no offset, and so starts at the end. */
-    private long owedFrom(Caller caller, long end, SubscriptionTime subscribed) {
-        if (caller.kind() == Caller.Kind.BROADCAST) {
+    private long owedFrom(QueueCaller caller, long end, SubscriptionTime subscribed) {
+        if (caller.kind() == QueueCaller.Kind.BROADCAST) {
             long earliest = clock.wallMillis() - EndLookups.QUEUE_DISCOVERY.toMillis();
             boolean isNewQueue = ends.firstSince(caller.topic(), caller.queueId(), earliest)
                     <= bounds.minOffset(caller.topic(), caller.queueId());
@@ -157,13 +157,13 @@ final class GroupPositions implements Positions {
         }
         long start = endLookups.startOf(caller);
         // A push consumer never seeks, so its query has failed if its group has an offset.
-        long owed = start != Position.NO_OFFSET || caller.kind() == Caller.Kind.PUSH
+        long owed = start != Position.NO_OFFSET || caller.kind() == QueueCaller.Kind.PUSH
                 ? offsets.find(caller.group(), caller.topic(), caller.queueId()).orElse(start)
                 : Position.NO_OFFSET;
         return owed == Position.NO_OFFSET ? end : owed;
     }
 
-    private void reportIfIgnored(Caller caller, long offset, long target) {
+    private void reportIfIgnored(QueueCaller caller, long offset, long target) {
         if (offset != target && logLimiter.allows()) {
             LOG.warn(
                     "consumer ignored a redirect and is served at its own offset group=[{}] topic=[{}] queue=[{}] offset=[{}] redirect=[{}] peer=[{}]",
@@ -177,14 +177,14 @@ final class GroupPositions implements Positions {
     }
 
     private @Nullable Redirect pull(GroupTopic key, int queueId, Claim claim) {
-        Progress progress = table.find(key);
+        TopicProgress progress = table.find(key);
         long end = bounds.maxOffset(key.topic(), queueId);
         if (progress == null) {
-            return Decisions.pull(Position.NONE, claim, end).result().orElse(null);
+            return PositionRules.pull(Position.NONE, claim, end).result().orElse(null);
         }
         Position before = progress.get(queueId);
         Redirect redirect =
-                progress.decide(queueId, now -> Decisions.pull(now, claim, end)).orElse(null);
+                progress.decide(queueId, now -> PositionRules.pull(now, claim, end)).orElse(null);
         if (before.isResetPending() && !progress.get(queueId).isResetPending()) {
             // Pops can no longer learn of the reset from the position.
             offsets.pops().restartAt(key.group(), key.topic(), queueId, before.offset());
@@ -194,7 +194,7 @@ final class GroupPositions implements Positions {
     }
 
     @Override
-    public Handover handover() {
+    public QueueHandoverRule handover() {
         return offsets.pops().handover();
     }
 
@@ -209,8 +209,8 @@ final class GroupPositions implements Positions {
     }
 
     @Override
-    public CommitResult commit(Caller caller, long offset, boolean isContinuation, boolean isPeriodic) {
-        if (caller.kind() != Caller.Kind.TOOL) {
+    public CommitResult commit(QueueCaller caller, long offset, boolean isContinuation, boolean isPeriodic) {
+        if (caller.kind() != QueueCaller.Kind.TOOL) {
             // A consumer that is assigned its queues subscribes to nothing.
             starts.subscribed(caller.group(), caller.topic(), false);
         }
@@ -230,7 +230,7 @@ final class GroupPositions implements Positions {
         return result;
     }
 
-    private long validToForCommit(Caller caller, long offset) {
+    private long validToForCommit(QueueCaller caller, long offset) {
         long validTo = generations.validTo(caller, generations.evidence(caller, offset), offset);
         if (offset > validTo) {
             staleCommits.rejected(caller, offset);
@@ -243,7 +243,7 @@ final class GroupPositions implements Positions {
         long more = 0;
         long newTopics = 0;
         for (Map.Entry<GroupTopic, SortedMap<Integer, Long>> topic : targets.entrySet()) {
-            Progress known = table.find(topic.getKey());
+            TopicProgress known = table.find(topic.getKey());
             more += topic.getValue().keySet().stream()
                     .filter(queueId -> known == null || !known.contains(queueId))
                     .count();
@@ -267,7 +267,7 @@ final class GroupPositions implements Positions {
                     "this broker stores " + quota.usage(key.group())
                             + "; delete unused groups and topics, or give it more PHAROS_HEAP");
         }
-        CommitResult result = table.getOrCreate(key).decide(queueId, now -> Decisions.commit(now, claim, end));
+        CommitResult result = table.getOrCreate(key).decide(queueId, now -> PositionRules.commit(now, claim, end));
         if (result == CommitResult.STORED) {
             offsets.changed(key);
         }
@@ -290,9 +290,9 @@ final class GroupPositions implements Positions {
         Position position = table.position(key, queueId);
         long intactTo =
                 generations.intactTo(key.topic(), queueId, generations.history().of(key.topic()));
-        Claim claim = new Claim(Caller.Kind.PUSH, Client.LIBRARY, offset, Math.max(intactTo, position.pulled()), false);
+        Claim claim = new Claim(QueueCaller.Kind.PUSH, Client.LIBRARY, offset, Math.max(intactTo, position.pulled()), false);
         Redirect redirect =
-                Decisions.pull(position, claim, Long.MAX_VALUE).result().orElse(null);
+                PositionRules.pull(position, claim, Long.MAX_VALUE).result().orElse(null);
         if (redirect != null && !position.isResetPending() && bounds.exists(key.topic(), queueId)) {
             table.getOrCreate(key.checked()).update(queueId, now -> Position.resetTo(redirect.offset()));
             offsets.changed(key);
@@ -358,7 +358,7 @@ final class GroupPositions implements Positions {
         return moved;
     }
 
-    private boolean rewindIfLost(GroupTopic key, Progress progress, int queueId, long logOffset) {
+    private boolean rewindIfLost(GroupTopic key, TopicProgress progress, int queueId, long logOffset) {
         long end;
         try {
             end = bounds.exists(key.topic(), queueId)

@@ -186,7 +186,7 @@ final class GroupStarts implements Starts {
     }
 
     private boolean hasOffsets(GroupTopic key) {
-        Progress committed = progress.find(key);
+        TopicProgress committed = progress.find(key);
         return committed != null && !committed.isEmpty();
     }
 

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /** The ages of the messages that groups are owed. Thread-safe; may read from disk. */
-public record LagAges(Queues storeQueues, LongSupplier oldestLocalMillis, Clock clock) {
+public record LagAges(QueueLookup storeQueues, LongSupplier oldestLocalMillis, Clock clock) {
     private static final long OPEN_QUEUES_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Whether a pass over all groups may measure a topic. After a start, each pass opens queues for a limited time. */

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Computes lag from the offsets and the ends of the queues. */
-record OffsetLag(Offsets offsets, Queues queues, Directory directory, LagFacts facts) implements GroupLag {
+record OffsetLag(Offsets offsets, QueueLookup queues, Directory directory, LagFacts facts) implements GroupLag {
     @Override
     public Set<String> groupsWithOffsets() {
         return offsets.groups();

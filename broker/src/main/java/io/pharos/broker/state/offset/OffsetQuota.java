@@ -63,7 +63,7 @@ final class OffsetQuota {
      * @param subscription null when the group has no offset in the topic yet
      * @return false when that would exceed a limit
      */
-    boolean tryAdd(String group, @Nullable Progress subscription, int queueId) {
+    boolean tryAdd(String group, @Nullable TopicProgress subscription, int queueId) {
         if (subscription != null && subscription.contains(queueId)) {
             return true;
         }
@@ -107,12 +107,12 @@ final class OffsetQuota {
     }
 
     /** Recounts, so that deleted entries free their capacity. */
-    void count(Map<GroupTopic, Progress> table) {
+    void count(Map<GroupTopic, TopicProgress> table) {
         OwnerCounts counted = new OwnerCounts();
         table.forEach((key, progress) -> counted.add(key.group(), progress.size()));
         offsetsByGroup = counted;
         subscriptions.set(table.size());
-        offsets.set(table.values().stream().mapToLong(Progress::size).sum());
+        offsets.set(table.values().stream().mapToLong(TopicProgress::size).sum());
     }
 
     String usage(String group) {

@@ -324,7 +324,7 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
         int from = 0;
         int count = 0;
         for (int i = 0; i < keys.size(); i++) {
-            Progress progress = table.find(keys.get(i));
+            TopicProgress progress = table.find(keys.get(i));
             count += progress == null ? 1 : progress.size();
             if (count >= MAX_OFFSETS_PER_RECORD || i == keys.size() - 1) {
                 byte[] entries = table.collect(keys.subList(from, i + 1), DataVersion.NONE)
@@ -391,7 +391,7 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
 
     /** The master has the progress of pops from the log. As a commit, it would move them back and discard their receipts. */
     private Map<Integer, Long> offsetsOf(GroupTopic key) {
-        Progress progress = table.find(key);
+        TopicProgress progress = table.find(key);
         Map<Integer, Long> own = new TreeMap<>(progress == null ? Map.of() : progress.offsets());
         own.entrySet()
                 .removeIf(

@@ -6,10 +6,10 @@ import io.pharos.broker.core.feature.ExtensionPoint;
 import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.broker.core.statelog.StateLog;
 import io.pharos.broker.state.position.Break;
-import io.pharos.broker.state.position.Caller;
-import io.pharos.broker.state.position.Decisions.Claim;
 import io.pharos.broker.state.position.Position;
+import io.pharos.broker.state.position.PositionRules.Claim;
 import io.pharos.broker.state.position.Positions;
+import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
@@ -165,8 +165,8 @@ public final class Offsets {
     }
 
     private void apply(ConsumerOffsets loaded) {
-        apply(loaded.offsets(), Progress::replace);
-        apply(loaded.resets(), Progress::reset);
+        apply(loaded.offsets(), TopicProgress::replace);
+        apply(loaded.resets(), TopicProgress::reset);
     }
 
     private void apply(SortedMap<String, SortedMap<Integer, Long>> loaded, Update update) {
@@ -184,7 +184,7 @@ public final class Offsets {
     }
 
     private interface Update {
-        void apply(Progress progress, SortedMap<Integer, Long> queues);
+        void apply(TopicProgress progress, SortedMap<Integer, Long> queues);
     }
 
     private Position position(String group, String topic, int queueId) {
@@ -204,7 +204,7 @@ public final class Offsets {
 
     /** All offsets of a group in a topic, by queue; a copy. */
     public SortedMap<Integer, Long> of(String group, String topic) {
-        Progress progress = table.find(new GroupTopic(group, topic));
+        TopicProgress progress = table.find(new GroupTopic(group, topic));
         return progress == null ? new TreeMap<>() : progress.offsets();
     }
 
@@ -227,7 +227,7 @@ public final class Offsets {
      * @throws RequestFailed as {@link #commit(String, String, int, long)}
      */
     public Commit commit(String group, String topic, int queueId, long offset, boolean mayRewind) {
-        Claim claim = new Claim(Caller.Kind.POLL, Caller.Client.LIBRARY, offset, Long.MAX_VALUE, !mayRewind);
+        Claim claim = new Claim(QueueCaller.Kind.POLL, QueueCaller.Client.LIBRARY, offset, Long.MAX_VALUE, !mayRewind);
         return switch (positions.commit(new GroupTopic(group, topic), queueId, claim)) {
             case STORED -> Commit.TAKEN;
             case UNCHANGED -> Commit.SAME;
@@ -282,7 +282,7 @@ public final class Offsets {
      */
     public void followReset(String group, String topic, int queueId) {
         GroupTopic key = new GroupTopic(group, topic);
-        Progress progress = table.find(key);
+        TopicProgress progress = table.find(key);
         if (progress != null && progress.get(queueId).isResetPending()) {
             long end = bounds.maxOffset(topic, queueId);
             progress.update(queueId, position -> position.followReset(end));
@@ -295,7 +295,7 @@ public final class Offsets {
      * offset reset would redeliver, its commits are accepted again.
      */
     public void seek(String group, String topic, int queueId, long offset) {
-        Progress progress = table.find(new GroupTopic(group, topic));
+        TopicProgress progress = table.find(new GroupTopic(group, topic));
         if (progress != null) {
             progress.update(queueId, position -> position.seek(offset));
         }
@@ -344,7 +344,7 @@ public final class Offsets {
     public void reset(String group, String topic, Map<Integer, Long> targets) {
         GroupTopic key = new GroupTopic(group, topic);
         targets.forEach((queueId, offset) -> key.checkedEnd("reset to", bounds, queueId, offset));
-        store("reset of " + key.describe(), Map.of(key, new TreeMap<>(targets)), Progress::reset);
+        store("reset of " + key.describe(), Map.of(key, new TreeMap<>(targets)), TopicProgress::reset);
         pops().offsetsReset(group, topic);
     }
 
@@ -376,7 +376,7 @@ public final class Offsets {
         if (!copies.isEmpty()) {
             positions.reserve(to, copies);
             copies.keySet().forEach(key -> pops().forget(to, key.topic()));
-            store("copy to group[" + Quoted.bounded(to) + "]", copies, Progress::replace);
+            store("copy to group[" + Quoted.bounded(to) + "]", copies, TopicProgress::replace);
             forgetStarts(copies.keySet());
             copies.keySet().forEach(key -> pops().offsetsReset(to, key.topic()));
         }
@@ -387,7 +387,7 @@ public final class Offsets {
     public void forget(String group, String topic) {
         GroupTopic key = new GroupTopic(group, topic).checked();
         pops().forget(group, topic);
-        store("removal of " + key.describe(), Map.of(key, new TreeMap<>()), Progress::replace);
+        store("removal of " + key.describe(), Map.of(key, new TreeMap<>()), TopicProgress::replace);
         forgetStarts(Set.of(key));
     }
 
@@ -521,8 +521,8 @@ public final class Offsets {
             SortedMap<String, SortedMap<Integer, Long>> offsets = new TreeMap<>();
             SortedMap<String, SortedMap<Integer, Long>> resets = new TreeMap<>();
             changes.forEach((key, queues) -> {
-                Progress preview = new Progress();
-                Progress known = table.find(key);
+                TopicProgress preview = new TopicProgress();
+                TopicProgress known = table.find(key);
                 if (known != null) {
                     preview.replace(known.offsets());
                     preview.reset(known.resets());

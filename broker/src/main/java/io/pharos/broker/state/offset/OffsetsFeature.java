@@ -115,7 +115,7 @@ public final class OffsetsFeature implements Feature {
         return offsets;
     }
 
-    public Queues queues() {
+    public QueueLookup queues() {
         return queues;
     }
 }

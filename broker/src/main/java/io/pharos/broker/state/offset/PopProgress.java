@@ -1,6 +1,6 @@
 package io.pharos.broker.state.offset;
 
-import io.pharos.broker.state.position.Handover;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of pop consumers, which a consumer offset only summarizes. Thread-safe. */
@@ -9,8 +9,8 @@ public interface PopProgress {
     PopProgress NONE = new PopProgress() {};
 
     /** Decides between the pulls and the pops of a queue. */
-    default Handover handover() {
-        return Handover.NONE;
+    default QueueHandoverRule handover() {
+        return QueueHandoverRule.NONE;
     }
 
     /** Whether a group has popped from a topic, and no pull consumer has got further since. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The in-memory table of positions by group and topic. Thread-safe; does no disk I/O. */
 final class ProgressTable {
     private final OffsetQuota quota;
-    private final Map<GroupTopic, Progress> table = new ConcurrentHashMap<>();
+    private final Map<GroupTopic, TopicProgress> table = new ConcurrentHashMap<>();
 
     /** Changed while the table's entry is locked. */
     private final TopicsByGroup topics;
@@ -36,30 +36,30 @@ final class ProgressTable {
 
     /** Returns a group's progress in a topic, or null. */
     @Nullable
-    Progress find(GroupTopic key) {
+    TopicProgress find(GroupTopic key) {
         return table.get(key);
     }
 
     /** {@link Position#NONE} if the group has not used the queue. */
     Position position(GroupTopic key, int queueId) {
-        Progress progress = table.get(key);
+        TopicProgress progress = table.get(key);
         return progress == null ? Position.NONE : progress.get(queueId);
     }
 
     /** As {@link #find}, but creates the entry if it is missing. */
-    Progress getOrCreate(GroupTopic key) {
-        Progress known = table.get(key);
+    TopicProgress getOrCreate(GroupTopic key) {
+        TopicProgress known = table.get(key);
         // The lookup comes first because computeIfAbsent locks part of the table even if the entry exists.
         return known != null
                 ? known
                 : table.computeIfAbsent(key, first -> {
                     topics.add(first);
                     quota.addSubscription();
-                    return new Progress();
+                    return new TopicProgress();
                 });
     }
 
-    void forEach(BiConsumer<GroupTopic, Progress> action) {
+    void forEach(BiConsumer<GroupTopic, TopicProgress> action) {
         table.forEach(action);
     }
 
@@ -76,7 +76,7 @@ final class ProgressTable {
     Set<String> topicsOf(String group) {
         Set<String> names = new TreeSet<>();
         for (String topic : topics.of(group)) {
-            Progress progress = table.get(new GroupTopic(group, topic));
+            TopicProgress progress = table.get(new GroupTopic(group, topic));
             if (progress != null && !progress.isEmpty()) {
                 names.add(topic);
             }
@@ -126,7 +126,7 @@ final class ProgressTable {
         SortedMap<String, SortedMap<Integer, Long>> offsets = new TreeMap<>();
         SortedMap<String, SortedMap<Integer, Long>> resets = new TreeMap<>();
         for (GroupTopic key : keys) {
-            Progress progress = table.get(key);
+            TopicProgress progress = table.get(key);
             if (progress != null) {
                 putUnlessEmpty(offsets, key, progress.offsets());
                 putUnlessEmpty(resets, key, progress.resets());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reports {
     private final Offsets offsets;
-    private final Queues queues;
+    private final QueueLookup queues;
     private final Directory directory;
     private final Rates rates;
     private final BrokerIdentity identity;
@@ -38,14 +38,14 @@ public final class Reports {
      * @param clock used to compute the delay of groups
      */
     public Reports(
-            Offsets offsets, Queues queues, Directory directory, Rates rates, BrokerIdentity identity, Clock clock) {
+            Offsets offsets, QueueLookup queues, Directory directory, Rates rates, BrokerIdentity identity, Clock clock) {
         this(offsets, queues, directory, rates, identity, clock, LagFacts.NONE);
     }
 
     /** Creates the reports of a broker. Not part of the public API. */
     public Reports(
             Offsets offsets,
-            Queues queues,
+            QueueLookup queues,
             Directory directory,
             Rates rates,
             BrokerIdentity identity,

@@ -14,7 +14,7 @@ public final class Resetter {
     private static final long BY_TIME = -1;
 
     private final Offsets offsets;
-    private final Queues queues;
+    private final QueueLookup queues;
     private final Listener listener;
 
     /**
@@ -22,7 +22,7 @@ public final class Resetter {
      *
      * @param listener notified of each reset after it takes effect
      */
-    public Resetter(Offsets offsets, Queues queues, Listener listener) {
+    public Resetter(Offsets offsets, QueueLookup queues, Listener listener) {
         this.offsets = offsets;
         this.queues = queues;
         this.listener = listener;

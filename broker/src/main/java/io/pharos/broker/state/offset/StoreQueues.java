@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Queues as topics define them and the store fills them. Thread-safe. */
-public final class StoreQueues implements Queues, QueueEnds {
+public final class StoreQueues implements QueueLookup, QueueEnds {
     private final MessageStore store;
     private final Topics topics;
 

@@ -42,7 +42,7 @@ public record Break(String generation, Cause cause, long logOffset, long millis)
      * Whether it casts doubt on the offset of a caller that sends no generation. A broadcasting consumer's offset outlives its
      * process, so for it every restart counts as that of an older copy.
      */
-    boolean doubts(Caller.Kind kind, boolean isLatest, long nowMillis) {
+    boolean doubts(QueueCaller.Kind kind, boolean isLatest, long nowMillis) {
         return switch (cause) {
             case NEW_STORE -> false;
             case RESTART ->

@@ -74,13 +74,13 @@ public final class EndLookups {
      * Since when a broadcasting push consumer seems to run, by its own clock; {@link Long#MAX_VALUE} without a lookup. A new one sends
      * its heartbeat before it looks up an end. One that has not done so was already running, and gets 0.
      */
-    public long subscribedMillis(Caller caller) {
+    public long subscribedMillis(QueueCaller caller) {
         Lookup lookup = ends.getIfPresent(key(caller, ""));
         return lookup == null ? Long.MAX_VALUE : lookup.subscribedMillis;
     }
 
     /** Whether a pull is the caller's first in its queue, and at the end that it has looked up. */
-    public boolean startsAtEnd(Caller caller, long offset) {
+    public boolean startsAtEnd(QueueCaller caller, long offset) {
         if (!isFirstPull(caller)) {
             return false;
         }
@@ -89,27 +89,27 @@ public final class EndLookups {
     }
 
     /** Whether the caller is one of these consumers, and none of its pulls in the queue was served yet. */
-    public boolean isFirstPull(Caller caller) {
+    public boolean isFirstPull(QueueCaller caller) {
         return isLibrary(caller) && !Objects.equals(readers.getIfPresent(key(caller, caller.group())), READING);
     }
 
     /** The start that was noted when the caller found no offset; otherwise {@link Position#NO_OFFSET}. */
-    public long startOf(Caller caller) {
+    public long startOf(QueueCaller caller) {
         Long start = readers.getIfPresent(key(caller, caller.group()));
         return start == null || start == READING ? Position.NO_OFFSET : start;
     }
 
-    public void served(Caller caller) {
+    public void served(QueueCaller caller) {
         if (isFirstPull(caller)) {
             readers.put(key(caller, caller.group()), READING);
         }
     }
 
-    private static boolean isLibrary(Caller caller) {
-        return caller.client() == Caller.Client.LIBRARY || caller.client() == Caller.Client.LIBRARY_WITH_FIXED_FILE;
+    private static boolean isLibrary(QueueCaller caller) {
+        return caller.client() == QueueCaller.Client.LIBRARY || caller.client() == QueueCaller.Client.LIBRARY_WITH_FIXED_FILE;
     }
 
-    private static long key(Caller caller, String group) {
+    private static long key(QueueCaller caller, String group) {
         return key(caller.connection().id(), group, caller.topic(), caller.queueId());
     }
 

@@ -1,8 +1,8 @@
 package io.pharos.broker.state.position;
 
 import io.pharos.base.Clock;
-import io.pharos.broker.state.position.Caller.Client;
 import io.pharos.broker.state.position.ConnectionCursors.Cursor;
+import io.pharos.broker.state.position.QueueCaller.Client;
 import io.pharos.protocol.internal.pull.ContinuedPull;
 import io.pharos.remoting.Connection;
 import java.util.ArrayList;
@@ -50,9 +50,9 @@ public final class Generations {
     }
 
     /** What is known about a caller that presents an offset. Never blocks. */
-    public Evidence evidence(Caller caller, long offset) {
+    public Evidence evidence(QueueCaller caller, long offset) {
         String sent = caller.generation();
-        if (caller.kind() == Caller.Kind.TOOL || ContinuedPull.DELIBERATE.equals(sent)) {
+        if (caller.kind() == QueueCaller.Kind.TOOL || ContinuedPull.DELIBERATE.equals(sent)) {
             return NO_DOUBT;
         }
         List<Break> breaks = history.of(caller.topic());
@@ -84,11 +84,11 @@ public final class Generations {
      * What is known about a caller whose offset is after its queue's end. A library has that from another history, so a break
      * has lost messages, even if it seemed harmless or is no longer in doubt. Only applications and tools choose such an offset.
      */
-    public Evidence evidenceAfterEnd(Caller caller, long offset) {
+    public Evidence evidenceAfterEnd(QueueCaller caller, long offset) {
         List<Break> breaks = history.of(caller.topic());
         if (caller.client() == Client.PHAROS
                 || caller.client() == Client.APPLICATION
-                || caller.kind() == Caller.Kind.TOOL) {
+                || caller.kind() == QueueCaller.Kind.TOOL) {
             return evidence(caller, offset);
         }
         long now = clock.wallMillis();
@@ -111,7 +111,7 @@ public final class Generations {
         long now = clock.wallMillis();
         // A consumer may still have a higher offset from before an earlier break.
         AbandonedEnds earlier = AbandonedEnds.NONE;
-        for (Break event : doubted(history.of(topic), Caller.Kind.POLL)) {
+        for (Break event : doubted(history.of(topic), QueueCaller.Kind.POLL)) {
             earlier = event.cause() == Break.Cause.DELETION ? history.endsAtDeletion(topic) : null;
         }
         history.deleted(topic, logOffset, now);
@@ -124,28 +124,28 @@ public final class Generations {
     }
 
     /** The highest offset that a caller has received in the current generation, even if it is no longer doubted. */
-    public long received(Caller caller) {
+    public long received(QueueCaller caller) {
         Cursor cursor = cursors.find(caller.connection().id(), key(caller));
         return cursor != null && cursor.generation().equals(history.generation(caller.topic()))
                 ? cursor.validTo()
                 : evidence(caller, 0).received();
     }
 
-    private long lookedUp(Caller caller, String group, String generation) {
+    private long lookedUp(QueueCaller caller, String group, String generation) {
         Cursor cursor = cursors.find(caller.connection().id(), lookupKey(group, caller.topic(), caller.queueId()));
         return cursor != null && cursor.generation().equals(generation) ? cursor.validTo() : 0;
     }
 
     /** If a broadcasting caller was moved back, the offset that its file may still have; 0 if it was told to replace that. */
-    private @Nullable Long abandoned(Caller caller, String generation) {
-        Cursor cursor = caller.kind() == Caller.Kind.BROADCAST
+    private @Nullable Long abandoned(QueueCaller caller, String generation) {
+        Cursor cursor = caller.kind() == QueueCaller.Kind.BROADCAST
                 ? cursors.find(caller.connection().id(), abandonedKey(caller))
                 : null;
         return cursor != null && cursor.generation().equals(generation) ? cursor.validTo() : null;
     }
 
     /** Records that a pull at an offset is redirected. An application that returns with an offset of its own is then served. */
-    public void redirected(Caller caller, String generation, long offset, Redirect redirect) {
+    public void redirected(QueueCaller caller, String generation, long offset, Redirect redirect) {
         lookedUp(caller.connection(), caller.group(), caller.topic(), caller.queueId(), generation, redirect.offset());
         if (caller.client() == Client.APPLICATION) {
             served(caller, generation, redirect.offset());
@@ -155,7 +155,7 @@ public final class Generations {
                     targetKey(caller),
                     new Cursor(generation, redirect.offset(), clock.wallMillis()));
         }
-        if (caller.kind() == Caller.Kind.BROADCAST && caller.client() != Client.PHAROS && redirect.crossesBreak()) {
+        if (caller.kind() == QueueCaller.Kind.BROADCAST && caller.client() != Client.PHAROS && redirect.crossesBreak()) {
             boolean lowersFile = redirect.dropsBuffer() && caller.client() == Client.LIBRARY;
             cursors.raise(
                     caller.connection(),
@@ -165,7 +165,7 @@ public final class Generations {
     }
 
     /** Where an application's previous pull was redirected to, if it was. Returned only once. */
-    public OptionalLong takeRedirect(Caller caller) {
+    public OptionalLong takeRedirect(QueueCaller caller) {
         Cursor target = caller.client() == Client.APPLICATION
                 ? cursors.remove(caller.connection().id(), targetKey(caller))
                 : null;
@@ -176,7 +176,7 @@ public final class Generations {
      * An unknown generation is that of an abandoned history or an older build, which may have ended at any recent break, or that of
      * another store. A broadcasting consumer would repeat its whole queue for that, so there it takes a recorded change of store.
      */
-    private Evidence since(String generation, List<Break> breaks, Caller.Kind kind) {
+    private Evidence since(String generation, List<Break> breaks, QueueCaller.Kind kind) {
         long now = clock.wallMillis();
         boolean isKnown = history.contains(generation);
         List<Break> missed = after(generation, breaks).stream()
@@ -184,13 +184,13 @@ public final class Generations {
                     case DELETION -> true;
                     case OTHER_STORE -> !isKnown;
                     case RESTART, LOSS -> isKnown || event.isRecent(now);
-                    case NEW_STORE -> isKnown || kind != Caller.Kind.BROADCAST || event.isRecent(now);
+                    case NEW_STORE -> isKnown || kind != QueueCaller.Kind.BROADCAST || event.isRecent(now);
                 })
                 .toList();
         return missed.isEmpty() ? NO_DOUBT : new Evidence(missed, 0, false);
     }
 
-    private List<Break> doubted(List<Break> breaks, Caller.Kind kind) {
+    private List<Break> doubted(List<Break> breaks, QueueCaller.Kind kind) {
         long now = clock.wallMillis();
         List<Break> doubted = new ArrayList<>();
         for (int i = 0; i < breaks.size(); i++) {
@@ -210,16 +210,16 @@ public final class Generations {
         return breaks.subList(from, breaks.size());
     }
 
-    private @Nullable String recorded(Caller caller) {
+    private @Nullable String recorded(QueueCaller caller) {
         String clientId = caller.clientId();
         return clientId == null ? null : clients.find(Hashes.of(key(caller), clientId, ""));
     }
 
     /** The offset up to which the caller's offsets are valid. Reads the queue only for an offset that it has not received. */
-    public long validTo(Caller caller, Evidence evidence, long offset) {
+    public long validTo(QueueCaller caller, Evidence evidence, long offset) {
         if (evidence.received == 0
                 && evidence.missed.stream().anyMatch(event -> event.cause() == Break.Cause.OTHER_STORE)) {
-            return Decisions.NOTHING_VALID;
+            return PositionRules.NOTHING_VALID;
         }
         return mayBlock(evidence, offset)
                 ? Math.max(evidence.received, intactTo(caller.topic(), caller.queueId(), evidence.missed))
@@ -245,8 +245,8 @@ public final class Generations {
     }
 
     /** Records that a caller's pull is served in a generation, and that its offsets up to {@code validTo} are valid. */
-    public void served(Caller caller, String generation, long validTo) {
-        if (caller.kind() == Caller.Kind.TOOL || !isInDoubt(caller.topic(), caller.kind())) {
+    public void served(QueueCaller caller, String generation, long validTo) {
+        if (caller.kind() == QueueCaller.Kind.TOOL || !isInDoubt(caller.topic(), caller.kind())) {
             return;
         }
         raise(caller.connection(), key(caller), generation, validTo);
@@ -254,7 +254,7 @@ public final class Generations {
         if (clientId == null || caller.generation() != null) {
             return;
         }
-        if (caller.kind() != Caller.Kind.BROADCAST || hasPassedItsFile(caller, clientId, generation, validTo)) {
+        if (caller.kind() != QueueCaller.Kind.BROADCAST || hasPassedItsFile(caller, clientId, generation, validTo)) {
             record(Hashes.of(key(caller), clientId, ""), generation);
         }
     }
@@ -263,7 +263,7 @@ public final class Generations {
      * Until a moved broadcasting consumer has passed the offset in its file, it would restart there. That offset is recorded,
      * because the consumer does not present it again when it reconnects.
      */
-    private boolean hasPassedItsFile(Caller caller, String clientId, String generation, long validTo) {
+    private boolean hasPassedItsFile(QueueCaller caller, String clientId, String generation, long validTo) {
         long key = Hashes.of(abandonedKey(caller), clientId, "");
         String recorded = clients.find(key);
         Long abandoned = abandoned(caller, generation);
@@ -294,7 +294,7 @@ public final class Generations {
     public void lookedUp(
             Connection connection, String group, String topic, int queueId, String generation, long offset) {
         // A broadcasting consumer's lookups name no group.
-        if (offset > 0 && isInDoubt(topic, group.isEmpty() ? Caller.Kind.BROADCAST : Caller.Kind.PUSH)) {
+        if (offset > 0 && isInDoubt(topic, group.isEmpty() ? QueueCaller.Kind.BROADCAST : QueueCaller.Kind.PUSH)) {
             raise(connection, lookupKey(group, topic, queueId), generation, offset);
         }
     }
@@ -306,12 +306,12 @@ public final class Generations {
     }
 
     /** A polling consumer counts as a push consumer, because the kind is not known before the heartbeat. */
-    private boolean isInDoubt(String topic, Caller.Kind kind) {
-        return !doubted(history.of(topic), kind == Caller.Kind.POLL ? Caller.Kind.PUSH : kind)
+    private boolean isInDoubt(String topic, QueueCaller.Kind kind) {
+        return !doubted(history.of(topic), kind == QueueCaller.Kind.POLL ? QueueCaller.Kind.PUSH : kind)
                 .isEmpty();
     }
 
-    private static long key(Caller caller) {
+    private static long key(QueueCaller caller) {
         return key(caller.group(), caller.topic(), caller.queueId());
     }
 
@@ -319,11 +319,11 @@ public final class Generations {
         return Hashes.of(queueId, group, topic);
     }
 
-    private static long abandonedKey(Caller caller) {
+    private static long abandonedKey(QueueCaller caller) {
         return Hashes.of(key(caller), "", "");
     }
 
-    private static long targetKey(Caller caller) {
+    private static long targetKey(QueueCaller caller) {
         return Hashes.of(key(caller), "target", "");
     }
 

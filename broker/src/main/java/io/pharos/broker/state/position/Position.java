@@ -1,7 +1,7 @@
 package io.pharos.broker.state.position;
 
 /**
- * A group's position in one queue. {@link Decisions} lists the transitions.
+ * A group's position in one queue. {@link PositionRules} lists the transitions.
  *
  * @param offset the first message that the group has not finished, or {@link #NO_OFFSET}
  * @param pulled where the last delivery ended, or {@link #NO_OFFSET}; not stored

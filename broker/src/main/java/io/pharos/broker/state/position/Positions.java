@@ -3,7 +3,7 @@ package io.pharos.broker.state.position;
 import io.pharos.remoting.Connection;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the {@link Decisions} to the positions of all groups. Thread-safe. */
+/** Applies the {@link PositionRules} to the positions of all groups. Thread-safe. */
 public interface Positions {
     /** The current generation of a topic's queues. */
     String generation(String topic);
@@ -12,20 +12,20 @@ public interface Positions {
     boolean canCheck(@Nullable String generation);
 
     /** Whether a decision on offsets up to this one may read from disk. */
-    boolean mayBlock(Caller caller, long offset);
+    boolean mayBlock(QueueCaller caller, long offset);
 
     /** Whether the offset of a pull may be from before a break. Changes nothing, and {@link #mayBlock may block}. */
-    boolean isDoubted(Caller caller, long offset);
+    boolean isDoubted(QueueCaller caller, long offset);
 
     /**
      * Decides on a pull, and returns null if it is served.
      *
-     * @param isContinuation see {@link Decisions.Claim}
+     * @param isContinuation see {@link PositionRules.Claim}
      * @param subscribed since when a broadcasting caller has subscribed
      */
     @Nullable
     Redirect pull(
-            Caller caller, long offset, boolean isContinuation, Decisions.Buffer buffer, SubscriptionTime subscribed);
+            QueueCaller caller, long offset, boolean isContinuation, PositionRules.Buffer buffer, SubscriptionTime subscribed);
 
     /**
      * Decides on a commit. Pops continue at an accepted offset.
@@ -33,12 +33,12 @@ public interface Positions {
      * @param isPeriodic whether a library repeats it by itself, so that it may be from before a break
      * @throws io.pharos.protocol.frame.RequestFailed with code 29 for an impossible offset, or 1 if the table is full
      */
-    CommitResult commit(Caller caller, long offset, boolean isContinuation, boolean isPeriodic);
+    CommitResult commit(QueueCaller caller, long offset, boolean isContinuation, boolean isPeriodic);
 
     /** See {@link History#firstLossSince}. */
     long firstLossSince(long millis);
 
-    Handover handover();
+    QueueHandoverRule handover();
 
     Starts starts();
 

@@ -16,34 +16,34 @@ public interface PullPositions {
     }
 
     /** See {@link Positions#isDoubted}. */
-    default boolean isDoubted(PullMessage pull, Caller caller) {
+    default boolean isDoubted(PullMessage pull, QueueCaller caller) {
         return false;
     }
 
     /** Whether {@link #decide} may read from disk. */
-    default boolean mayBlock(PullMessage pull, Caller caller) {
+    default boolean mayBlock(PullMessage pull, QueueCaller caller) {
         return false;
     }
 
     /** What a group's member on a connection does with a redirect, if it is one of Apache RocketMQ's broadcasting consumers. */
-    default Caller.Client broadcastingClient(String group, long connectionId) {
-        return Caller.Client.LIBRARY;
+    default QueueCaller.Client broadcastingClient(String group, long connectionId) {
+        return QueueCaller.Client.LIBRARY;
     }
 
-    default Handover handover() {
-        return Handover.NONE;
+    default QueueHandoverRule handover() {
+        return QueueHandoverRule.NONE;
     }
 
     /** Applies the commit that a pull carries, and decides on the pull. Returns null if it is served. */
     @Nullable
-    Redirect decide(PullMessage pull, Caller caller);
+    Redirect decide(PullMessage pull, QueueCaller caller);
 
     /** Decides on a waiting pull after a reset. Returns null if it is still served. */
     @Nullable
-    Redirect decideAgain(PullMessage pull, Caller caller);
+    Redirect decideAgain(PullMessage pull, QueueCaller caller);
 
     /** The same after its topic was deleted. */
-    default @Nullable Redirect decideAfterDeletion(PullMessage pull, Caller caller) {
+    default @Nullable Redirect decideAfterDeletion(PullMessage pull, QueueCaller caller) {
         return decideAgain(pull, caller);
     }
 }

@@ -24,28 +24,28 @@ public final class StaleCommits {
     /** Its last doubted commit. */
     private final ConnectionCursors commits = new ConnectionCursors();
 
-    private final ToLongFunction<Caller> received;
+    private final ToLongFunction<QueueCaller> received;
     private final Clock clock;
 
     /** {@code received} is the end of what a caller has received in the current generation. */
-    public StaleCommits(ToLongFunction<Caller> received, Clock clock) {
+    public StaleCommits(ToLongFunction<QueueCaller> received, Clock clock) {
         this.received = received;
         this.clock = clock;
     }
 
     /** A caller is moved back from an offset. */
-    public void movedFrom(Caller caller, long offset) {
+    public void movedFrom(QueueCaller caller, long offset) {
         raise(ends, caller, offset);
     }
 
     /** A caller has committed an offset that it cannot have from the current generation. */
-    public void rejected(Caller caller, long offset) {
+    public void rejected(QueueCaller caller, long offset) {
         raise(ends, caller, offset);
         raise(commits, caller, offset);
     }
 
     /** Records a commit, and returns whether it may be from before the break. */
-    public boolean isStale(Caller caller, long offset) {
+    public boolean isStale(QueueCaller caller, long offset) {
         long end = find(ends, caller);
         if (end == NONE) {
             return false;
@@ -65,12 +65,12 @@ public final class StaleCommits {
     }
 
     /** Whether a caller may still commit offsets from before the break. */
-    public boolean hasOldOffsets(Caller caller) {
+    public boolean hasOldOffsets(QueueCaller caller) {
         return find(ends, caller) != NONE;
     }
 
     /** A caller no longer has offsets from before the break. */
-    private void forget(Caller caller) {
+    private void forget(QueueCaller caller) {
         if (!ends.isEmpty()) {
             ends.remove(caller.connection().id(), key(caller));
             commits.remove(caller.connection().id(), key(caller));
@@ -83,20 +83,20 @@ public final class StaleCommits {
         commits.expire(clock.wallMillis());
     }
 
-    private void raise(ConnectionCursors offsets, Caller caller, long offset) {
-        boolean polls = caller.kind() == Caller.Kind.POLL || caller.kind() == Caller.Kind.LITE_PULL;
+    private void raise(ConnectionCursors offsets, QueueCaller caller, long offset) {
+        boolean polls = caller.kind() == QueueCaller.Kind.POLL || caller.kind() == QueueCaller.Kind.LITE_PULL;
         if (polls && caller.generation() == null) {
             offsets.raise(caller.connection(), key(caller), new Cursor("", offset, clock.wallMillis()));
         }
     }
 
-    private static long find(ConnectionCursors offsets, Caller caller) {
+    private static long find(ConnectionCursors offsets, QueueCaller caller) {
         Cursor cursor =
                 offsets.isEmpty() ? null : offsets.find(caller.connection().id(), key(caller));
         return cursor == null ? NONE : cursor.validTo();
     }
 
-    private static long key(Caller caller) {
+    private static long key(QueueCaller caller) {
         return Hashes.of(caller.queueId(), caller.group(), caller.topic());
     }
 }

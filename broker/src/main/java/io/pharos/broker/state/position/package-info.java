@@ -4,7 +4,7 @@
  * <p>A position knows its history. {@code History} lists the breaks of the log and the deletions of topics, and each
  * starts a generation of the queues. A break stores only its log offset, from which a search finds where a queue ended.
  * {@code Generations} finds a caller's generation: Pharos's client sends it, and for other clients the broker records
- * where it last served them. {@code Decisions} then decides on a pull or a consumer's commit as a pure function of that
+ * where it last served them. {@code PositionRules} then decides on a pull or a consumer's commit as a pure function of that
  * and the group's {@code Position}. {@code StaleCommits} first screens a polling consumer's late commits, and resets,
  * copies and replication set offsets directly. Pop leases are separate log state, which follows every move of the
  * position. {@code IntactMark} lets the store prove that a crash has lost nothing.

@@ -66,7 +66,7 @@ public final class RegistrationFeature implements Feature {
         nameServers = new NameServers(
                 config.get(),
                 () -> new BrokerState(topics.table(), routePermission.current()),
-                new OrderedTopics(topics, context.backgroundExecutor()),
+                new OrderTopicConfig(topics, context.backgroundExecutor()),
                 access.peerCredential(),
                 threads,
                 timer,

@@ -83,7 +83,7 @@ class CatalogRulesTest {
     void retiredGroupKeepsItsMessagesButNotItsUsers() {
         List.of(USER, GROUP, TOPIC).forEach(key -> a.serveDeletion(key, tag(ChangeTag.Mode.UPDATE)));
         b.fetchFrom(a);
-        b.backlog.apply(Backlog.UNDECIDED, () -> true);
+        b.backlog.apply(PendingEntries.UNDECIDED, () -> true);
 
         assertThat(b.rows).containsOnlyKeys(GROUP, TOPIC);
         assertThat(b.backlog.withheld(true)).containsOnly(GROUP, TOPIC);
@@ -156,7 +156,7 @@ class CatalogRulesTest {
     void catalogsWithDifferentIdsAreForeign() {
         List.of(a, b)
                 .forEach(group ->
-                        group.recorder.store(new Members(group.catalog).updateFor(tag(ChangeTag.Mode.UPDATE))));
+                        group.recorder.store(new CatalogMembers(group.catalog).updateFor(tag(ChangeTag.Mode.UPDATE))));
         Page page = Page.of(a.catalog, 0, List.of());
 
         assertThat(List.of(a, b, later))

@@ -3,7 +3,7 @@ package io.pharos.broker.admin.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pharos.nameserver.roster.Membership;
+import io.pharos.nameserver.roster.RosterState;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
@@ -100,7 +100,7 @@ class MembershipSimulationTest {
         private final List<Protection> off;
         private final boolean hasPeers;
         private final List<SimulatedNameServer> servers = List.of(new SimulatedNameServer(), new SimulatedNameServer());
-        private final Map<SimulatedNameServer, Membership> snapshots = new HashMap<>();
+        private final Map<SimulatedNameServer, RosterState> snapshots = new HashMap<>();
         private final List<Group> groups = new ArrayList<>();
         private int step;
 
@@ -240,9 +240,9 @@ class MembershipSimulationTest {
             }
             group.ranAt = machine.equals(group.original) ? step : group.ranAt;
             boolean isOriginalListed = server.routes.containsValue(group.original);
-            Membership before = server.roster;
+            RosterState before = server.roster;
             boolean mustWait = server.roster.isIn(machine.name, State.OUTDATED) && machine.lastMessage > 0;
-            Membership.Reason refusal = server.register(
+            RosterState.Reason refusal = server.register(
                     machine,
                     machine.applicant(!off.contains(Protection.RUNS_AND_REFUSALS)),
                     !off.contains(Protection.ONE_ADDRESS));
@@ -252,10 +252,10 @@ class MembershipSimulationTest {
                                 "a copy displaces its %s original: %s, %s",
                                 isOriginalListed ? "running" : "stopped", machine.runs, before)
                         .isNotNull();
-                if (refusal == Membership.Reason.COPY) {
+                if (refusal == RosterState.Reason.COPY) {
                     machine.refusedAsCopy();
                 }
-            } else if (refusal == Membership.Reason.NEEDS_UNDRAIN) {
+            } else if (refusal == RosterState.Reason.NEEDS_UNDRAIN) {
                 undrain(machine);
             } else {
                 assertThat(mustWait)
@@ -339,9 +339,9 @@ class MembershipSimulationTest {
 
         /** The restored name server hears from the brokers before a copy can reach it. */
         private void snapshotOrRestore(SimulatedNameServer server) {
-            Membership earlier = snapshots.remove(server);
+            RosterState earlier = snapshots.remove(server);
             if (earlier == null) {
-                snapshots.put(server, random.nextInt(4) == 0 ? Membership.EMPTY : server.roster);
+                snapshots.put(server, random.nextInt(4) == 0 ? RosterState.EMPTY : server.roster);
             } else if (groups.stream().allMatch(group -> servesEverywhere(group.original))) {
                 server.roster = earlier;
                 setUp(server, true);

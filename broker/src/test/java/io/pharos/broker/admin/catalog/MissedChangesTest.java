@@ -148,10 +148,10 @@ class MissedChangesTest {
         a.serve(HOURS, tag(Mode.UPDATE), Map.of(BrokerTables.VALUE, "720"));
 
         b.fetchFrom(a);
-        assertThat(b.backlog.has(Backlog.DEFAULT_RETENTION)).isTrue();
+        assertThat(b.backlog.has(PendingEntries.DEFAULT_RETENTION)).isTrue();
 
         b.catchUpWith(a);
-        assertThat(b.backlog.has(Backlog.DEFAULT_RETENTION)).isFalse();
+        assertThat(b.backlog.has(PendingEntries.DEFAULT_RETENTION)).isFalse();
     }
 
     @ParameterizedTest

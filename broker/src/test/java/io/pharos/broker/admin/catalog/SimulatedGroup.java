@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 final class SimulatedGroup implements Tables {
     final String name;
     final Catalog catalog = new Catalog();
-    final Recorder recorder =
-            new Recorder(catalog, this, entry -> catalog.apply(ByteBuffer.wrap(Catalog.record(entry)), 0));
+    final ChangeRecorder recorder =
+            new ChangeRecorder(catalog, this, entry -> catalog.apply(ByteBuffer.wrap(Catalog.record(entry)), 0));
     final Map<Key, Map<String, String>> rows = new TreeMap<>();
 
     /** For each subject, when it came to exist here. It stands for the messages that a deletion would remove. */
@@ -32,7 +32,7 @@ final class SimulatedGroup implements Tables {
     /** What any change of a topic's read queues or retention would lose. */
     long messages;
 
-    Backlog backlog;
+    PendingEntries backlog;
     ChangeNotes notes;
     boolean isUp = true;
     long now;
@@ -45,7 +45,7 @@ final class SimulatedGroup implements Tables {
     }
 
     void restart() {
-        backlog = new Backlog(name, recorder, (entry, field) -> served.contains(entry.key()));
+        backlog = new PendingEntries(name, recorder, (entry, field) -> served.contains(entry.key()));
         notes = new ChangeNotes(name, recorder);
     }
 

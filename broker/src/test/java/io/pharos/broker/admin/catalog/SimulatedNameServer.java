@@ -1,7 +1,7 @@
 package io.pharos.broker.admin.catalog;
 
 import io.pharos.nameserver.roster.Applicant;
-import io.pharos.nameserver.roster.Membership;
+import io.pharos.nameserver.roster.RosterState;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.RemovedGroups;
 import io.pharos.protocol.internal.roster.RosterEntry;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class SimulatedNameServer {
     final Map<String, SimulatedMachine> routes = new TreeMap<>();
     final Set<SimulatedMachine> unreachable = new HashSet<>();
-    Membership roster = Membership.EMPTY;
+    RosterState roster = RosterState.EMPTY;
     boolean isUp = true;
     long now;
 
@@ -26,14 +26,14 @@ final class SimulatedNameServer {
     }
 
     /** Null if it is accepted. Without {@code comparesAddresses}, a group's name is free for its store at any address. */
-    Membership.Reason register(SimulatedMachine machine, Applicant applicant, boolean comparesAddresses) {
+    RosterState.Reason register(SimulatedMachine machine, Applicant applicant, boolean comparesAddresses) {
         Function<String, List<String>> rivals = name -> Stream.ofNullable(routes.get(name))
                 .filter(other -> !other.equals(machine) && (comparesAddresses || !name.equals(machine.name)))
                 .map(other -> other.address)
                 .toList();
         long undone = roster.undoneProgress(applicant);
-        Membership.Admission decision = roster.admit(applicant, rivals, now);
-        if (decision.refusal() != null && decision.refusal().reason() == Membership.Reason.POSSIBLE_COPY) {
+        RosterState.Admission decision = roster.admit(applicant, rivals, now);
+        if (decision.refusal() != null && decision.refusal().reason() == RosterState.Reason.POSSIBLE_COPY) {
             // Every broker in these routes is alive, and shows that before the next attempt.
             decision = roster.admit(applicant.asCopy(), rivals, now);
         }

@@ -25,8 +25,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.store.Appended;
@@ -65,7 +65,7 @@ final class AdminFixture implements AutoCloseable {
     CompletableFuture<@Nullable Void> announced = CompletableFuture.completedFuture(null);
     private final WorkerPool admin = new WorkerPool("admin", 1, 77);
     private final MasterLog log;
-    private final Dispatcher dispatcher;
+    private final RequestDispatcher dispatcher;
     private final FakeConnection peer = new FakeConnection(1, clock);
 
     AdminFixture(Path folder) throws IOException {
@@ -102,7 +102,7 @@ final class AdminFixture implements AutoCloseable {
         new RelayHandlers(clients, store, topics, groups, identity).enter(table, Runnable::run);
         new RuntimeHandlers(new RuntimeInfo(statistics, store, admin, () -> Map.of(1, "5,7"), clock))
                 .enter(table, Runnable::run);
-        dispatcher = new Dispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
+        dispatcher = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     /** Ignores all events. */

@@ -11,8 +11,8 @@ import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.testkit.ManualClock;
@@ -37,7 +37,7 @@ class ConfigHandlersTest {
     private Path folder;
 
     private ConfigStore<LiveSettings> config;
-    private Dispatcher dispatcher;
+    private RequestDispatcher dispatcher;
 
     @BeforeEach
     void start() throws Exception {
@@ -48,7 +48,7 @@ class ConfigHandlersTest {
         config.onChange(changes::add);
         RequestTable.Builder table = RequestTable.builder();
         new ConfigHandlers(config, () -> CompletableFuture.completedFuture(null)).enter(table, Runnable::run);
-        dispatcher = new Dispatcher(table.build(), logLimiter);
+        dispatcher = new RequestDispatcher(table.build(), logLimiter);
     }
 
     @Test

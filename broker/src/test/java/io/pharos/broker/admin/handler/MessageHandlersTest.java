@@ -13,8 +13,8 @@ import io.pharos.protocol.message.Host;
 import io.pharos.protocol.message.Message;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.MessageRecord;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.Appended;
 import io.pharos.store.MessageStore;
@@ -41,7 +41,7 @@ class MessageHandlersTest {
 
     private final ManualClock clock = new ManualClock();
     private MessageStore store;
-    private Dispatcher dispatcher;
+    private RequestDispatcher dispatcher;
 
     @BeforeEach
     void open() throws Exception {
@@ -49,7 +49,7 @@ class MessageHandlersTest {
         store = MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 30, clock, (topic, queue, next) -> {});
         RequestTable.Builder table = RequestTable.builder();
         new MessageHandlers(store, 50).enter(table, Runnable::run);
-        dispatcher = new Dispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
+        dispatcher = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     @AfterEach

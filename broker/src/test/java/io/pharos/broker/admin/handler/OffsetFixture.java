@@ -21,8 +21,8 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.route.TopicConfig;
 import io.pharos.remoting.Connection;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
@@ -68,7 +68,7 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
     /** The number of requests that were handed to the lookup pool. */
     int lookups;
 
-    private final Dispatcher dispatcher;
+    private final RequestDispatcher dispatcher;
     private final Connection peer = new Peer();
 
     OffsetFixture(Path folder) throws IOException {
@@ -91,7 +91,7 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
                         offsets, new Resetter(offsets, queues, (group, name, ids) -> {}), reports, this, identity)
                 .enter(table, admin);
         new StatsHandlers(statistics).enter(table, admin);
-        dispatcher = new Dispatcher(table.build(), logLimiter);
+        dispatcher = new RequestDispatcher(table.build(), logLimiter);
     }
 
     @Override

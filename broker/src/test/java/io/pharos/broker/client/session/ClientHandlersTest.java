@@ -21,8 +21,8 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -45,18 +45,18 @@ class ClientHandlersTest {
     private final List<Runnable> admin = new ArrayList<>();
     private ClientWorld world = new ClientWorld();
     private StuckQueues stuck = stuck();
-    private Dispatcher dispatcher = dispatcher();
+    private RequestDispatcher dispatcher = dispatcher();
 
     private StuckQueues stuck() {
         StuckQueues.Rules rules = new StuckQueues.Rules(topic -> 1, (group, topic) -> null);
         return new StuckQueues(world.clients, 1_000, Duration.ofSeconds(60), rules, world.clock);
     }
 
-    private Dispatcher dispatcher() {
+    private RequestDispatcher dispatcher() {
         RequestTable.Builder table = RequestTable.builder();
         new ClientHandlers(world.clients, world.locks, new Groups(), stuck, connection -> false)
                 .enter(table, admin::add);
-        return new Dispatcher(table.build(), new LogLimiter(world.clock, "requests", Duration.ofSeconds(10), 20));
+        return new RequestDispatcher(table.build(), new LogLimiter(world.clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     /** Restarts with settings that reject some clients. */

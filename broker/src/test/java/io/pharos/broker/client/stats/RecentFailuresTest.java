@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecentFailuresTest {
-    private final Failures counters = new Failures();
+    private final FailureCounts counters = new FailureCounts();
     private final RecentFailures recent = counters.recent();
 
     private void fail(String group, String topic, String id, int attempt, String cause) {

@@ -100,7 +100,7 @@ class KeyedPopTest {
         send(0, "moved");
         MessageRecord record = pop(1).deliveries().get(0).record();
         IntPredicate holds =
-                limit -> new KeyIndex(new KeyRule(limit, PopMode.ORDERING_KEY, false), List.of(), List.of(), 0)
+                limit -> new PendingKeys(new KeyRule(limit, PopMode.ORDERING_KEY, false), List.of(), List.of(), 0)
                         .isHeld(record, (key, queueId, offset) -> true);
 
         assertThat(holds).accepts(1).rejects(2);

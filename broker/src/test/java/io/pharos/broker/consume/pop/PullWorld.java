@@ -20,9 +20,9 @@ import io.pharos.broker.consume.pull.PullSettings;
 import io.pharos.broker.consume.pull.PulledOffsets;
 import io.pharos.broker.consume.pull.Pulling;
 import io.pharos.broker.state.offset.PopProgress;
-import io.pharos.broker.state.position.Caller;
 import io.pharos.broker.state.position.CommitResult;
-import io.pharos.broker.state.position.Handover;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.protocol.broker.HeartBeat;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.LockQueues;
@@ -36,8 +36,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.route.TopicConfig;
-import io.pharos.remoting.Dispatcher;
 import io.pharos.remoting.LogLimiter;
+import io.pharos.remoting.RequestDispatcher;
 import io.pharos.remoting.RequestTable;
 import io.pharos.store.QueueName;
 import java.time.Duration;
@@ -64,7 +64,7 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     private final QueueLocks locks;
     private final Clients clients;
     private final Pulling pulling;
-    private final Dispatcher dispatcher;
+    private final RequestDispatcher dispatcher;
     private final List<Consumer> consumers = new ArrayList<>();
 
     PullWorld(PopWorld pops) {
@@ -96,7 +96,7 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
                 pops.polls);
         RequestTable.Builder table = RequestTable.builder();
         new PullHandlers(pulling).enter(table);
-        dispatcher = new Dispatcher(table.build(), limiter);
+        dispatcher = new RequestDispatcher(table.build(), limiter);
     }
 
     /** A client that is no member, and starts at the group's offset. */
@@ -180,8 +180,8 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
 
         CommitResult commit(long committed) {
             Member member = clients.member(GROUP, connection.id());
-            Caller.Kind kind = member == null || member.membership().isPushed() ? Caller.Kind.PUSH : Caller.Kind.POLL;
-            Caller caller = new Caller(kind, connection, member == null ? null : id(), null, GROUP, TOPIC, 0);
+            QueueCaller.Kind kind = member == null || member.membership().isPushed() ? QueueCaller.Kind.PUSH : QueueCaller.Kind.POLL;
+            QueueCaller caller = new QueueCaller(kind, connection, member == null ? null : id(), null, GROUP, TOPIC, 0);
             CommitResult result = pops.offsets.positions().commit(caller, committed, false, true);
             pops.settle();
             return result;
@@ -240,7 +240,7 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
     }
 
     @Override
-    public Handover handover() {
+    public QueueHandoverRule handover() {
         return pops.service.handover();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.suite.internal.Soak;
 import io.pharos.suite.internal.Tags;
 import java.util.Map;
@@ -81,7 +81,7 @@ class FailoverSimulationTest {
     @Test
     void masterThatWasAloneKeepsItsRoleWhenItsSlavesJoin() {
         for (long seed = 0; seed < 20; seed++) {
-            GroupState group = new Simulation(seed, Simulation.Weakness.NONE).runWithLateSlaves();
+            BrokerGroupState group = new Simulation(seed, Simulation.Weakness.NONE).runWithLateSlaves();
 
             assertThat(group.members())
                     .as("seed %d", seed)

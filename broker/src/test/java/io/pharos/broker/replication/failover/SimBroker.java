@@ -36,7 +36,7 @@ class SimBroker implements ReplicaHost, SimWorld.Server {
     private final SimGroup simulation;
     private final SimWorld world;
     private LogSender sender;
-    private Route route = Route.HOLD;
+    private MasterRouting route = MasterRouting.HOLD;
     private boolean intact;
     private CompletableFuture<Void> resync;
     private long resyncEnd;
@@ -53,7 +53,7 @@ class SimBroker implements ReplicaHost, SimWorld.Server {
     }
 
     boolean isServing() {
-        return isRunning() && route.kind() == Route.Kind.LOCAL;
+        return isRunning() && route.kind() == MasterRouting.Kind.LOCAL;
     }
 
     /** Of its log before any corruption. */
@@ -71,7 +71,7 @@ class SimBroker implements ReplicaHost, SimWorld.Server {
         incarnation = simulation.nextId();
         world.trace("start", address, "records", disk.records.size(), "corrupt", disk.firstCorrupt, "epochs", epochs);
         intact = false;
-        route = Route.HOLD;
+        route = MasterRouting.HOLD;
         process = world.new Program(address);
         process.server = this;
         log = new SimLog(disk, simulation.syncFlush, process, simulation.checker);
@@ -220,7 +220,7 @@ class SimBroker implements ReplicaHost, SimWorld.Server {
     }
 
     @Override
-    public void route(Route next) {
+    public void route(MasterRouting next) {
         route = next;
     }
 

@@ -5,8 +5,8 @@ import io.pharos.controller.Elector;
 import io.pharos.controller.GroupStore;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.ElectMaster;
-import io.pharos.protocol.internal.controller.GroupState;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.mirror.PromoteRegion;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class SimControllers {
     static final List<String> ADDRESSES = List.of("c0:1", "c1:1", "c2:1");
 
     private final SimWorld world;
-    private final List<GroupState> log = new ArrayList<>();
+    private final List<BrokerGroupState> log = new ArrayList<>();
     private ControllerState committed = new ControllerState();
     private final List<Node> nodes = new ArrayList<>();
     private Node leader;
@@ -38,7 +38,7 @@ final class SimControllers {
         changeLeader(0);
     }
 
-    GroupState group() {
+    BrokerGroupState group() {
         return committed.find("g");
     }
 
@@ -91,7 +91,7 @@ final class SimControllers {
         request(elector -> elector.promote(new PromoteRegion("g", id)));
     }
 
-    private void request(Function<Elector, CompletableFuture<GroupState>> election) {
+    private void request(Function<Elector, CompletableFuture<BrokerGroupState>> election) {
         Node asked = leader;
         if (asked != null) {
             asked.process.schedule(Duration.ZERO, () -> {
@@ -128,17 +128,17 @@ final class SimControllers {
         }
 
         @Override
-        public GroupState find(String name) {
+        public BrokerGroupState find(String name) {
             return state.find(name);
         }
 
         @Override
-        public Collection<GroupState> all() {
+        public Collection<BrokerGroupState> all() {
             return state.all();
         }
 
         @Override
-        public CompletableFuture<Void> propose(GroupState next) {
+        public CompletableFuture<Void> propose(BrokerGroupState next) {
             CompletableFuture<Void> result = new CompletableFuture<>();
             long proposedIn = leader == this ? term : -1;
             boolean slow = world.unreliable && world.random.nextInt(10) == 0;

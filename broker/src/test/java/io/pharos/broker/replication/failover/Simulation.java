@@ -1,7 +1,7 @@
 package io.pharos.broker.replication.failover;
 
 import io.pharos.protocol.frame.Request;
-import io.pharos.protocol.internal.controller.GroupState;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -101,7 +101,7 @@ final class Simulation extends SimGroup {
     }
 
     /** A run without faults, in which the first broker is alone for ten seconds. Returns the group afterwards. */
-    GroupState runWithLateSlaves() {
+    BrokerGroupState runWithLateSlaves() {
         faulty = false;
         brokers.get(0).start();
         world.run(10_000);
@@ -280,7 +280,7 @@ final class Simulation extends SimGroup {
 
     /** Not before the group has had enough copies once, nor while another copy is being repaired. */
     private boolean mayLoseData() {
-        GroupState group = controllers.group();
+        BrokerGroupState group = controllers.group();
         return !checker.confirmed.isEmpty()
                 && (lossy == null
                         || group.syncStateSet().stream()
@@ -338,7 +338,7 @@ final class Simulation extends SimGroup {
 
     /** Too few members are left to vouch for the log, so the operator elects the longest one. */
     private void forceIfAMemberIsLostForGood() {
-        GroupState group = controllers.group();
+        BrokerGroupState group = controllers.group();
         boolean lost = group.syncStateSet().stream()
                 .anyMatch(member -> brokers.stream().noneMatch(broker -> broker.token.equals(member.token())));
         if (lost && brokers.stream().noneMatch(SimBroker::isServing)) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.replication.stream.LogSender;
 import io.pharos.broker.replication.stream.ReplicaContext;
-import io.pharos.protocol.internal.controller.GroupState;
-import io.pharos.protocol.internal.controller.Member;
+import io.pharos.protocol.internal.controller.BrokerGroupState;
+import io.pharos.protocol.internal.controller.GroupReplica;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -14,8 +14,8 @@ class SyncStateSetTest {
     private static final Duration MAX_LAG = Duration.ofSeconds(15);
 
     /** Three replicas, of which the first is the master. */
-    private static GroupState group(int inSync) {
-        return new GroupState(
+    private static BrokerGroupState group(int inSync) {
+        return new BrokerGroupState(
                 "c",
                 "g",
                 1,
@@ -25,7 +25,7 @@ class SyncStateSetTest {
                 inSync,
                 2,
                 LongStream.rangeClosed(1, 3)
-                        .mapToObj(id -> new Member(id, "t" + id, "host:" + id, id, id <= inSync, false))
+                        .mapToObj(id -> new GroupReplica(id, "t" + id, "host:" + id, id, id <= inSync, false))
                         .toList());
     }
 

@@ -17,8 +17,8 @@ import io.pharos.store.object.ObjectStore;
 import io.pharos.store.object.ObjectStores;
 import io.pharos.store.object.S3Settings;
 import io.pharos.store.queue.QueueKey;
-import io.pharos.store.tier.Catalog;
 import io.pharos.store.tier.CatalogChange;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.Pack;
 import io.pharos.store.tier.PackReader;
 import io.pharos.store.tier.TierPools;
@@ -186,7 +186,7 @@ class TierFaultTest {
 
     /** The tier must have each uploaded and unexpired message once, and the local log all others. */
     private void checkMessages(TierNode node) throws IOException {
-        Catalog catalog = node.catalog();
+        ObjectCatalog catalog = node.catalog();
         assertThat(node.log.store().logStart()).isLessThanOrEqualTo(catalog.uploadedTo());
         try (TierPools pools = new TierPools()) {
             PackReader packs = new PackReader(real, folder.resolve("indexes"), 1 << 22, readWait, pools.downloads());
@@ -587,7 +587,7 @@ class TierFaultTest {
                 Stream.generate(() -> "packs/" + random.nextLong()).limit(200).toList();
         List<byte[]> records = TierState.recordsOf(new CatalogChange.Intent(keys, 0), 100);
         TierState state = new TierState();
-        state.catalog().apply(new CatalogChange.Claim(new Catalog.Identity("id", 0)), 0);
+        state.catalog().apply(new CatalogChange.Claim(new ObjectCatalog.Identity("id", 0)), 0);
         // The previous master has left a change incomplete.
         state.apply(
                 ByteBuffer.wrap(TierState.recordsOf(new CatalogChange.Intent(keys, 1), 100)

@@ -8,7 +8,7 @@ import io.pharos.protocol.message.Message;
 import io.pharos.store.Appended;
 import io.pharos.store.object.ObjectStore;
 import io.pharos.store.replica.ReplicaLog;
-import io.pharos.store.tier.Catalog;
+import io.pharos.store.tier.ObjectCatalog;
 import io.pharos.store.tier.TierPools;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -99,7 +99,7 @@ final class TierNode implements AutoCloseable {
         log.state().catchUp();
     }
 
-    Catalog catalog() {
+    ObjectCatalog catalog() {
         return ((TierState) tier.state()).catalog();
     }
 

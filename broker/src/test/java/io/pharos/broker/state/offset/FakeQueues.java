@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Queues that have only offsets. The store time of a message is ten times its offset, in milliseconds. */
-public final class FakeQueues implements Queues {
+public final class FakeQueues implements QueueLookup {
     private final Map<String, long[]> ends = new ConcurrentHashMap<>();
     private final Set<String> unopened = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> starts = new ConcurrentHashMap<>();

@@ -1,8 +1,8 @@
 package io.pharos.broker.state.position;
 
-import static io.pharos.broker.state.position.Caller.Kind.BROADCAST;
-import static io.pharos.broker.state.position.Caller.Kind.POLL;
-import static io.pharos.broker.state.position.Caller.Kind.PUSH;
+import static io.pharos.broker.state.position.QueueCaller.Kind.BROADCAST;
+import static io.pharos.broker.state.position.QueueCaller.Kind.POLL;
+import static io.pharos.broker.state.position.QueueCaller.Kind.PUSH;
 import static io.pharos.broker.state.position.Redirect.Reason.MESSAGES_LOST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,27 +33,27 @@ class GenerationsTest {
         generations.history().add(new Break(generation, cause, logOffset, clock.wallMillis()), null);
     }
 
-    private Caller apache(Caller.Kind kind, long connectionId, String clientId, String group) {
-        return new Caller(kind, new FakeConnection(connectionId, clock), clientId, null, group, "T", 0);
+    private QueueCaller apache(QueueCaller.Kind kind, long connectionId, String clientId, String group) {
+        return new QueueCaller(kind, new FakeConnection(connectionId, clock), clientId, null, group, "T", 0);
     }
 
-    private Caller apache(long connectionId, String clientId) {
+    private QueueCaller apache(long connectionId, String clientId) {
         return apache(POLL, connectionId, clientId, "g");
     }
 
-    private Caller ours(String generation) {
-        return new Caller(POLL, new FakeConnection(9, clock), "ours", generation, "g", "T", 0);
+    private QueueCaller ours(String generation) {
+        return new QueueCaller(POLL, new FakeConnection(9, clock), "ours", generation, "g", "T", 0);
     }
 
-    private static long validTo(Generations replica, Caller caller) {
+    private static long validTo(Generations replica, QueueCaller caller) {
         return replica.validTo(caller, replica.evidence(caller, 1_000_000), 1_000_000);
     }
 
-    private long validTo(Caller caller) {
+    private long validTo(QueueCaller caller) {
         return validTo(generations, caller);
     }
 
-    private void serve(Caller caller, long offset) {
+    private void serve(QueueCaller caller, long offset) {
         generations.served(caller, generations.history().generation("T"), offset);
     }
 
@@ -65,7 +65,7 @@ class GenerationsTest {
         assertThat(validTo(ours("foreign"))).as("without a roster").isZero();
 
         add("changed", Cause.OTHER_STORE, 0);
-        assertThat(validTo(ours("foreign"))).isEqualTo(Decisions.NOTHING_VALID);
+        assertThat(validTo(ours("foreign"))).isEqualTo(PositionRules.NOTHING_VALID);
         assertThat(validTo(ours("first")))
                 .as("it has never read the other store")
                 .isEqualTo(100);
@@ -117,7 +117,7 @@ class GenerationsTest {
     @Test
     void eachClientIsDoubtedUntilItHasBeenServedItself() {
         add("a", Cause.LOSS, 50);
-        Caller first = apache(1, "first");
+        QueueCaller first = apache(1, "first");
         assertThat(validTo(first)).isEqualTo(50);
 
         serve(first, 50);
@@ -149,7 +149,7 @@ class GenerationsTest {
     @Test
     void lookedUpOffsetIsValidOnlyInItsGenerationAndGroup() {
         add("a", Cause.LOSS, 50);
-        Caller caller = apache(1, "first");
+        QueueCaller caller = apache(1, "first");
 
         generations.lookedUp(caller.connection(), "other group", "T", 0, "a", 95);
         generations.lookedUp(caller.connection(), "", "T", 0, "a", 90);
@@ -163,8 +163,8 @@ class GenerationsTest {
     void movedBroadcastingConsumerThatForgetsItsOffsetDoesNotContinueAtTheEnd() {
         generations.history().deleted("T", 20, clock.wallMillis());
         String recreated = generations.history().generation("T");
-        Caller moved = apache(BROADCAST, 1, "moved", "g");
-        Caller fresh = apache(BROADCAST, 2, "fresh", "g");
+        QueueCaller moved = apache(BROADCAST, 1, "moved", "g");
+        QueueCaller fresh = apache(BROADCAST, 2, "fresh", "g");
         Redirect dropping = new Redirect(0, MESSAGES_LOST, true);
         generations.redirected(moved, recreated, 50, dropping);
 
@@ -178,7 +178,7 @@ class GenerationsTest {
     @Test
     void broadcastingConsumerIsDoubtedAfterARestartUntilItHasPassedTheOffsetInItsFile() {
         add("a", Cause.LOSS, 20);
-        Caller caller = apache(BROADCAST, 1, "first", "g");
+        QueueCaller caller = apache(BROADCAST, 1, "first", "g");
         generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
 
         serve(caller, 20);
@@ -193,7 +193,7 @@ class GenerationsTest {
     @Test
     void broadcastingConsumerThatHasReplacedItsOffsetIsNotDoubtedAgain() {
         add("a", Cause.LOSS, 0);
-        Caller caller = apache(BROADCAST, 1, "first", "g");
+        QueueCaller caller = apache(BROADCAST, 1, "first", "g");
         generations.redirected(caller, "a", 70, new Redirect(0, MESSAGES_LOST, true));
 
         serve(caller, 0);
@@ -204,13 +204,13 @@ class GenerationsTest {
     @Test
     void offsetInABroadcastingConsumersFileIsDoubtedAfterABrokerRestart() {
         add("a", Cause.LOSS, 20);
-        Caller caller = apache(BROADCAST, 1, "first", "g");
+        QueueCaller caller = apache(BROADCAST, 1, "first", "g");
         generations.redirected(caller, "a", 70, new Redirect(20, MESSAGES_LOST, false));
         serve(caller, 20);
         add("b", Cause.RESTART, 20);
         Generations restarted = replica();
         restarted.replace(generations.lines());
-        Caller reconnected = apache(BROADCAST, 2, "first", "g");
+        QueueCaller reconnected = apache(BROADCAST, 2, "first", "g");
 
         restarted.served(reconnected, "b", 20);
         assertThat(validTo(restarted, apache(BROADCAST, 3, "first", "g"))).isEqualTo(20);
@@ -239,13 +239,13 @@ class GenerationsTest {
         add("a", Cause.RESTART, 10);
         add("b", Cause.RESTART, 50);
         clock.advance(Duration.ofHours(23));
-        Caller caller = apache(BROADCAST, 1, "first", "g");
+        QueueCaller caller = apache(BROADCAST, 1, "first", "g");
         assertThat(validTo(caller)).isEqualTo(10);
 
         serve(caller, 10);
         assertThat(validTo(apache(BROADCAST, 2, "first", "g"))).isEqualTo(ALL);
 
-        Caller fresh = apache(BROADCAST, 3, "fresh", "g");
+        QueueCaller fresh = apache(BROADCAST, 3, "fresh", "g");
         generations.lookedUp(fresh.connection(), "", "T", 0, "b", 90);
         assertThat(validTo(fresh)).as("it starts at the end").isEqualTo(90);
     }
@@ -301,7 +301,7 @@ class GenerationsTest {
             assertThat(validTo(apache(id, null))).as("connection %d", id).isEqualTo(50);
             FakeConnection connection = new FakeConnection(id, clock);
             for (int queueId = 0; queueId < queues; queueId++) {
-                generations.served(new Caller(POLL, connection, null, null, "g", "T", queueId), "a", 50);
+                generations.served(new QueueCaller(POLL, connection, null, null, "g", "T", queueId), "a", 50);
             }
         }
 
@@ -340,7 +340,7 @@ class GenerationsTest {
         add("b", Cause.RESTART, 30);
         add("c", Cause.RESTART, 50);
         clock.advance(Duration.ofHours(1));
-        Caller push = apache(PUSH, 1, "first", "g");
+        QueueCaller push = apache(PUSH, 1, "first", "g");
 
         assertThat(generations.evidenceAfterEnd(push, 99).missed())
                 .map(Break::generation)

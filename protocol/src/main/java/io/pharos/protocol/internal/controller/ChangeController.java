@@ -7,7 +7,7 @@ import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CHANGE_CONTROLLER (31150): adds a controller to the {@link Roster}, or removes one. Repeating it changes nothing.
+ * CHANGE_CONTROLLER (31150): adds a controller to the {@link ControllerList}, or removes one. Repeating it changes nothing.
  * Responses: 0; 2007 from a controller that is not the leader; 29 with the reason.
  *
  * <p>A leader that is to be removed hands its role over, and then responds with 2007.

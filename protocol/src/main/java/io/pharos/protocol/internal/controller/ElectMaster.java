@@ -31,8 +31,8 @@ public record ElectMaster(
     private record Body(String cluster, String brokerName, SortedMap<Long, String> brokerAddrs) {}
 
     /** The fields {@code masterBrokerId}, {@code masterAddress}, {@code masterEpoch}, and the group's members. */
-    public static Reply reply(GroupState group) {
-        Member master = group.master();
+    public static Reply reply(BrokerGroupState group) {
+        GroupReplica master = group.master();
         SortedMap<Long, String> addresses = new TreeMap<>();
         group.members().forEach(member -> addresses.put(member.id(), member.address()));
         return Reply.ok(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * is not the leader; 16 for a copied identity.
  *
  * @param sequence orders the heartbeats of an incarnation
- * @param seenVersion of the newest {@link GroupState} that the replica has
+ * @param seenVersion of the newest {@link BrokerGroupState} that the replica has
  * @param proposal null for none
  * @param usedLevel the feature level that its group uses, as far as the replica knows
  * @param mirror {@link Mirror#NONE} from a replica without a region
@@ -142,7 +142,7 @@ public record ReplicaHeartbeat(
      * @param id of the replica
      * @param stepDown asks the master to resign: for an operator's election, or for a replica that has more data
      */
-    public record Answer(long id, boolean stepDown, GroupState group) {
+    public record Answer(long id, boolean stepDown, BrokerGroupState group) {
         public byte[] encode() {
             return Wire.encode(this, Answer::write);
         }
@@ -158,7 +158,7 @@ public record ReplicaHeartbeat(
         }
 
         private static Answer read(DataInputStream in) throws IOException {
-            return new Answer(in.readLong(), in.readBoolean(), GroupState.readWithLevels(in));
+            return new Answer(in.readLong(), in.readBoolean(), BrokerGroupState.readWithLevels(in));
         }
     }
 

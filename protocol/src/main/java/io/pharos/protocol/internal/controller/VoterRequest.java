@@ -32,9 +32,9 @@ public record VoterRequest(Operation operation, String voter) implements Declare
      * @param founders the runs that were empty when it started the Raft group
      * @param roster the latest that it knows
      */
-    public record Status(String configuration, long run, boolean formed, List<Long> founders, Roster roster) {
+    public record Status(String configuration, long run, boolean formed, List<Long> founders, ControllerList roster) {
         public Status(String configuration, long run, boolean formed, List<Long> founders) {
-            this(configuration, run, formed, founders, Roster.NONE);
+            this(configuration, run, formed, founders, ControllerList.NONE);
         }
 
         public byte[] encode() {
@@ -56,7 +56,7 @@ public record VoterRequest(Operation operation, String voter) implements Declare
                             in.readLong(),
                             in.readBoolean(),
                             Wire.readList(in, DataInputStream::readLong),
-                            Roster.read(in)));
+                            ControllerList.read(in)));
         }
     }
 

@@ -25,10 +25,10 @@ public final class KeyTurns {
     private static final long[] NONE = new long[0];
 
     private final int limit;
-    private final Map<Long, Backlog> backlogs = new HashMap<>();
+    private final Map<Long, KeyBacklog> backlogs = new HashMap<>();
 
     /** Exactly the backlogs whose key is below its limit. */
-    private final Deque<Backlog> ready = new ArrayDeque<>();
+    private final Deque<KeyBacklog> ready = new ArrayDeque<>();
 
     /** Admitted messages that a pop could not deliver. */
     private final Deque<Long> returned = new ArrayDeque<>();
@@ -55,7 +55,7 @@ public final class KeyTurns {
 
     /** Appends a message to those of its key. */
     public synchronized void add(long key, long message) {
-        Backlog backlog = backlogs.computeIfAbsent(key, Backlog::new);
+        KeyBacklog backlog = backlogs.computeIfAbsent(key, KeyBacklog::new);
         if (backlog.size() == 0 && isBelowLimit(key)) {
             ready.add(backlog);
         }
@@ -86,7 +86,7 @@ public final class KeyTurns {
     }
 
     private long takeTurn() {
-        Backlog backlog = ready.remove();
+        KeyBacklog backlog = ready.remove();
         long message = admitFirst(backlog);
         if (backlog.size() > 0 && isBelowLimit(backlog.key)) {
             ready.add(backlog);
@@ -94,7 +94,7 @@ public final class KeyTurns {
         return message;
     }
 
-    private long admitFirst(Backlog backlog) {
+    private long admitFirst(KeyBacklog backlog) {
         backlogBytes -= backlog.bytes();
         long message = backlog.remove();
         backlogBytes += backlog.bytes();
@@ -109,7 +109,7 @@ public final class KeyTurns {
     /** The next messages that could follow an admitted one in its run. */
     public synchronized long[] peekAfter(long head, int max) {
         long key = keyByAdmitted.get(head);
-        Backlog backlog = key == NO_KEY ? null : backlogs.get(key);
+        KeyBacklog backlog = key == NO_KEY ? null : backlogs.get(key);
         return backlog == null ? NONE : backlog.peek(max);
     }
 
@@ -132,7 +132,7 @@ public final class KeyTurns {
         Run run = removeRun(key);
         long[] rest = run == null ? NONE : run.after(message);
         for (int i = rest.length - 1; i >= 0; i--) {
-            Backlog backlog = backlogs.computeIfAbsent(key, Backlog::new);
+            KeyBacklog backlog = backlogs.computeIfAbsent(key, KeyBacklog::new);
             backlogBytes -= backlog.bytes();
             backlog.addFirst(rest[i]);
             backlogBytes += backlog.bytes();
@@ -192,7 +192,7 @@ public final class KeyTurns {
         if (run != null) {
             run.finish(message);
         }
-        Backlog backlog = before == limit && key != NO_KEY ? backlogs.get(key) : null;
+        KeyBacklog backlog = before == limit && key != NO_KEY ? backlogs.get(key) : null;
         return backlog != null && ready.add(backlog) && ready.size() == 1;
     }
 
@@ -211,7 +211,7 @@ public final class KeyTurns {
     }
 
     public synchronized int waiting(long key) {
-        Backlog backlog = backlogs.get(key);
+        KeyBacklog backlog = backlogs.get(key);
         return backlog == null ? 0 : backlog.size();
     }
 

@@ -1,8 +1,0 @@
-package io.pharos.client.consumer;
-
-/** One listener call. Its outcome counts only if the queue is still in the same epoch. */
-record Delivery(AssignedQueue queue, int epoch, PulledMessage message) {
-    boolean isCurrent() {
-        return queue.epoch == epoch;
-    }
-}
