@@ -50,7 +50,7 @@ public final class TagSelection implements TagFilter {
         return ofSqlByTopic(topic -> expression);
     }
 
-    static TagSelection ofSqlByTopic(Function<String, @Nullable String> expressions) {
+    public static TagSelection ofSqlByTopic(Function<String, @Nullable String> expressions) {
         return new TagSelection(null, null, () -> {}, expressions, null);
     }
 
@@ -59,8 +59,7 @@ public final class TagSelection implements TagFilter {
         return sqlByTopic != null;
     }
 
-    @Nullable
-    String sqlFor(String topic) {
+    public @Nullable String sqlFor(String topic) {
         return sqlByTopic == null ? null : sqlByTopic.apply(topic);
     }
 
@@ -94,14 +93,13 @@ public final class TagSelection implements TagFilter {
     }
 
     /** The same selection without some offsets of its queue, or with all of them for null. */
-    TagSelection skipping(@Nullable LongPredicate offsets) {
+    public TagSelection skipping(@Nullable LongPredicate offsets) {
         return offsets == null && skipped == null
                 ? this
                 : new TagSelection(codes, others, onSkipped, sqlByTopic, offsets);
     }
 
-    @Nullable
-    LongPredicate skipped() {
+    public @Nullable LongPredicate skipped() {
         return skipped;
     }
 

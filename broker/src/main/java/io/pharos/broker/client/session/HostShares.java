@@ -49,7 +49,7 @@ public final class HostShares {
     }
 
     /** Creates one resource for a client if {@link #take} allows it. A failed creation is not charged. */
-    <T> T create(String host, Supplier<T> creation) {
+    public <T> T create(String host, Supplier<T> creation) {
         take(host, 1);
         try {
             return creation.get();
