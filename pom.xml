@@ -54,7 +54,7 @@
 
   <properties>
     <!-- The version of Pharos. The jars, the archive, the image and the chart all take it from here. -->
-    <revision>1.5.0</revision>
+    <revision>2.0.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>

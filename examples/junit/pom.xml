@@ -16,12 +16,12 @@
     <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-client</artifactId>
-      <version>1.5.0</version>
+      <version>2.0.0</version>
     </dependency>
     <dependency>
       <groupId>io.pharos</groupId>
       <artifactId>pharos-junit</artifactId>
-      <version>1.5.0</version>
+      <version>2.0.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <pharos.version>1.5.0</pharos.version>
+    <pharos.version>2.0.0</pharos.version>
   </properties>
 
   <dependencyManagement>
