@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What the controllers remember of broker groups beyond their Raft state. */
 @FunctionalInterface
-public interface GroupHistory {
+interface GroupHistory {
     /** Remembers nothing. */
     GroupHistory NONE = group -> CompletableFuture.completedFuture(false);
 

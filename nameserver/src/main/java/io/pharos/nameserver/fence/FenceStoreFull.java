@@ -3,7 +3,7 @@ package io.pharos.nameserver.fence;
 import java.io.IOException;
 
 /** Thrown when there would be too many decisions. The message gives the limits and the remedy, but no path. */
-public final class FenceStoreFull extends IOException {
+final class FenceStoreFull extends IOException {
     private static final long serialVersionUID = 1L;
 
     FenceStoreFull(int decisions, int bytes) {

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Shows and updates the configuration. The {@link ConfigStore} notifies the components that must apply a change. */
-public final class ConfigHandlers {
+final class ConfigHandlers {
     private final ConfigStore<?> config;
     private final Updater updater;
     private final Supplier<CompletionStage<@Nullable Void>> registered;
@@ -32,12 +32,12 @@ public final class ConfigHandlers {
      *
      * @param registered completes when the name servers have all changes so far; the response to an update waits for it
      */
-    public ConfigHandlers(ConfigStore<?> config, Supplier<CompletionStage<@Nullable Void>> registered) {
+    ConfigHandlers(ConfigStore<?> config, Supplier<CompletionStage<@Nullable Void>> registered) {
         this(config, config::update, registered);
     }
 
     /** Creates the handlers of a broker that shares its settings with its group. Not part of the public API. */
-    public ConfigHandlers(
+    ConfigHandlers(
             ConfigStore<?> config, ReplicatedSettings group, Supplier<CompletionStage<@Nullable Void>> registered) {
         this(config, group::update, registered);
     }
@@ -54,7 +54,7 @@ public final class ConfigHandlers {
      *
      * @param admin runs the requests that block on disk I/O
      */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, GetBrokerConfig.SPEC, answering((request, on) -> show()))
                 .on(admin, UpdateBrokerConfig.SPEC, this::update);
     }

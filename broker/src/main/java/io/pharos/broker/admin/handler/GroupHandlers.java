@@ -39,7 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 
 /** Handles admin requests that query or change subscription groups. */
-public final class GroupHandlers {
+final class GroupHandlers {
     private final Groups groups;
     private final Topics topics;
     private final Deletions deletions;
@@ -48,12 +48,12 @@ public final class GroupHandlers {
     private final ChangePolicy policy;
 
     /** Creates the handlers. */
-    public GroupHandlers(Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients) {
+    GroupHandlers(Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients) {
         this(groups, topics, deletions, offsets, clients, ChangePolicy.UNRESTRICTED);
     }
 
     /** Creates the handlers with a policy for creating and changing groups. */
-    public GroupHandlers(
+    GroupHandlers(
             Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients, ChangePolicy policy) {
         this.policy = policy;
         this.groups = groups;
@@ -68,7 +68,7 @@ public final class GroupHandlers {
      *
      * @param admin runs all of them, because they take long or block on disk I/O
      */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, CreateGroup.SPEC, answering((request, exchange) -> put(List.of(request.group()), exchange)))
                 .on(admin, CreateGroups.SPEC, answering((request, exchange) -> put(request.groups(), exchange)))
                 .on(

@@ -42,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Handles admin requests that query or change the progress of groups. */
-public final class GroupProgressHandlers {
+final class GroupProgressHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(GroupProgressHandlers.class);
 
     private final Offsets offsets;
@@ -52,7 +52,7 @@ public final class GroupProgressHandlers {
     private final BrokerIdentity identity;
 
     /** Creates the handlers. */
-    public GroupProgressHandlers(
+    GroupProgressHandlers(
             Offsets offsets, Resetter resetter, Reports reports, Directory directory, BrokerIdentity identity) {
         this.offsets = offsets;
         this.resetter = resetter;
@@ -66,7 +66,7 @@ public final class GroupProgressHandlers {
      *
      * @param admin runs all of them, because they read from or write to disk
      */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, GetConsumeStats.SPEC, answering((request, on) -> stats(request)))
                 .on(
                         admin,

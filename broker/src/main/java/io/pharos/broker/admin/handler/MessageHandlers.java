@@ -25,7 +25,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Handles queries for messages by key, tag or id. */
-public final class MessageHandlers {
+final class MessageHandlers {
     /** The maximum results of a query by unique key: Apache RocketMQ's {@code defaultQueryMaxNum}. */
     private static final int MAX_UNIQUE_KEY_RESULTS = 32;
 
@@ -37,12 +37,12 @@ public final class MessageHandlers {
      *
      * @param maxResults the maximum number of messages that a query returns
      */
-    public MessageHandlers(MessageStore store, int maxResults) {
+    MessageHandlers(MessageStore store, int maxResults) {
         this(store, () -> maxResults);
     }
 
     /** Creates the handlers with a limit that can change at run time. */
-    public MessageHandlers(MessageStore store, IntSupplier maxMessages) {
+    MessageHandlers(MessageStore store, IntSupplier maxMessages) {
         lookup = new MessageLookup(store);
         this.maxMessages = maxMessages;
     }
@@ -52,7 +52,7 @@ public final class MessageHandlers {
      *
      * @param admin runs the requests that read from disk
      */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, QueryMessage.SPEC, answering((request, on) -> reading(() -> byKey(request))))
                 .on(admin, ViewMessageById.SPEC, answering((request, on) -> reading(() -> byOffset(request))));
     }

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Handles consumers' offset queries and commits. */
-public final class OffsetHandlers {
+final class OffsetHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetHandlers.class);
 
     /** Clients wait 5 s for their offset. */
@@ -56,7 +56,7 @@ public final class OffsetHandlers {
      * @param logLimiter limits the log lines about rejected commits that get no response
      * @param clients records which queues are in use
      */
-    public OffsetHandlers(
+    OffsetHandlers(
             Offsets offsets,
             QueueLookup queues,
             Directory directory,
@@ -77,7 +77,7 @@ public final class OffsetHandlers {
      * @param lookups opens queues that have not been used since startup
      * @param admin runs the requests that may take long
      */
-    public void enter(RequestTable.Builder table, Executor lookups, Executor admin) {
+    void enter(RequestTable.Builder table, Executor lookups, Executor admin) {
         Handler<QueryConsumerOffset> query = handingOver(
                 lookups,
                 queried -> queues.isUnopened(queried.topic(), queried.queueId()),

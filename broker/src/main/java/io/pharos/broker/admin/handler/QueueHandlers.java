@@ -20,13 +20,13 @@ import io.pharos.remoting.RequestTable;
 import java.util.concurrent.Executor;
 
 /** Handles queries about the offset ranges of queues. None of them creates anything. */
-public final class QueueHandlers {
+final class QueueHandlers {
     private final QueueLookup queues;
     private final Directory directory;
     private final Reports reports;
 
     /** Creates the handlers. */
-    public QueueHandlers(QueueLookup queues, Directory directory, Reports reports) {
+    QueueHandlers(QueueLookup queues, Directory directory, Reports reports) {
         this.queues = queues;
         this.directory = directory;
         this.reports = reports;
@@ -38,7 +38,7 @@ public final class QueueHandlers {
      * @param lookups runs the requests of starting consumers that may read from disk
      * @param admin runs admin requests
      */
-    public void enter(RequestTable.Builder table, Executor lookups, Executor admin) {
+    void enter(RequestTable.Builder table, Executor lookups, Executor admin) {
         table.onEventLoop(
                         GetMaxOffset.SPEC,
                         handingOver(

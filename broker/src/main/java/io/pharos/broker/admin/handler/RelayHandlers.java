@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Relays admin requests to consumers, which only the broker can reach. No thread waits for their responses. */
-public final class RelayHandlers {
+final class RelayHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(RelayHandlers.class);
 
     /** Source: Apache RocketMQ's {@code Broker2Client}. */
@@ -54,7 +54,7 @@ public final class RelayHandlers {
     private final BrokerIdentity identity;
 
     /** Creates the handlers. */
-    public RelayHandlers(Clients clients, MessageStore store, Topics topics, Groups groups, BrokerIdentity identity) {
+    RelayHandlers(Clients clients, MessageStore store, Topics topics, Groups groups, BrokerIdentity identity) {
         this.clients = clients;
         lookup = new MessageLookup(store);
         this.topics = topics;
@@ -67,7 +67,7 @@ public final class RelayHandlers {
      *
      * @param admin runs all of them, because they may read from disk
      */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, ConsumeMessageDirectly.SPEC, (request, exchange) -> consume(request))
                 .on(admin, GetConsumerRunningInfo.SPEC, (request, exchange) -> runningInfo(request))
                 .on(admin, CollectConsumerStatus.SPEC, (request, exchange) -> status(request));

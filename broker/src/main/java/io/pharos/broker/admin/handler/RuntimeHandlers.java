@@ -12,23 +12,23 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Handles the query for the broker's runtime information. */
-public final class RuntimeHandlers {
+final class RuntimeHandlers {
     private final RuntimeInfo runtime;
     private final Supplier<Map<String, String>> extensions;
 
     /** Creates the handlers. */
-    public RuntimeHandlers(RuntimeInfo runtime) {
+    RuntimeHandlers(RuntimeInfo runtime) {
         this(runtime, Map::of);
     }
 
     /** Creates handlers that also report the given statistics. */
-    public RuntimeHandlers(RuntimeInfo runtime, Supplier<Map<String, String>> extensions) {
+    RuntimeHandlers(RuntimeInfo runtime, Supplier<Map<String, String>> extensions) {
         this.runtime = runtime;
         this.extensions = extensions;
     }
 
     /** Registers the handlers. */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, GetBrokerRuntimeInfo.SPEC, answering((request, on) -> Reply.ok(read().encode())));
     }
 

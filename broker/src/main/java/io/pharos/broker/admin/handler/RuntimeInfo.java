@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Components that Pharos lacks report 0: the timer wheel, and the request queues for sends and pulls, which are served
  * as they arrive. Only admin requests are queued, so all capacities are that queue's.
  */
-public final class RuntimeInfo {
+final class RuntimeInfo {
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeInfo.class);
     private static final String[] LANES = {"send", "pull", "litePull", "ack"};
     private static final int UNIT = 1024;
@@ -52,7 +52,7 @@ public final class RuntimeInfo {
      * @param admin the pool that runs admin requests
      * @param delays by level, the offset of the next delayed message and the end of the queue, separated by a comma
      */
-    public RuntimeInfo(
+    RuntimeInfo(
             Statistics statistics,
             MessageStore store,
             WorkerPool admin,
@@ -68,7 +68,7 @@ public final class RuntimeInfo {
     }
 
     /** Returns all current values. */
-    public KvTable read() {
+    KvTable read() {
         SortedMap<String, String> table = new TreeMap<>();
         addBrokerInfo(table);
         addThroughput(table, statistics.throughput());

@@ -13,16 +13,16 @@ import io.pharos.remoting.RequestTable;
 import java.util.concurrent.Executor;
 
 /** Handles queries for statistics. */
-public final class StatsHandlers {
+final class StatsHandlers {
     private final Statistics statistics;
 
     /** Creates the handlers. */
-    public StatsHandlers(Statistics statistics) {
+    StatsHandlers(Statistics statistics) {
         this.statistics = statistics;
     }
 
     /** Registers the handlers. */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, ViewBrokerStatsData.SPEC, answering((request, on) -> view(request)));
     }
 

@@ -28,7 +28,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Handles admin requests that inspect or clean up the store. */
-public final class StoreHandlers {
+final class StoreHandlers {
     private final MessageStore store;
     private final Topics topics;
     private final Clients clients;
@@ -40,7 +40,7 @@ public final class StoreHandlers {
      *
      * @param retention deletes expired messages at once; may block on disk I/O
      */
-    public StoreHandlers(MessageStore store, Topics topics, Clients clients, Deletions deletions, Runnable retention) {
+    StoreHandlers(MessageStore store, Topics topics, Clients clients, Deletions deletions, Runnable retention) {
         this.store = store;
         this.topics = topics;
         this.clients = clients;
@@ -53,7 +53,7 @@ public final class StoreHandlers {
      *
      * @param admin runs all of them, because they read from or write to disk
      */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, QueryConsumeQueue.SPEC, answering((request, on) -> entries(request)))
                 .on(
                         admin,

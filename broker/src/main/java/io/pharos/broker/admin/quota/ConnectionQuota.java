@@ -10,20 +10,20 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the connections over which a user sends and consumes. Thread-safe. */
-public final class ConnectionQuota {
+final class ConnectionQuota {
     private final Usages usages;
     private final ThrottleStats stats;
     private final LongPredicate isOpenGrpc;
 
     /** The predicate says whether a connection id is that of an open gRPC connection. */
-    public ConnectionQuota(Usages usages, ThrottleStats stats, LongPredicate isOpenGrpc) {
+    ConnectionQuota(Usages usages, ThrottleStats stats, LongPredicate isOpenGrpc) {
         this.usages = usages;
         this.stats = stats;
         this.isOpenGrpc = isOpenGrpc;
     }
 
     /** Throws {@link RequestFailed} if the connection is one too many, unless the request is one-way. */
-    public void admit(@Nullable String name, Connection connection, boolean isOneWay) {
+    void admit(@Nullable String name, Connection connection, boolean isOneWay) {
         Usage user = usages.ofUser(name);
         long id = connection.id();
         if (user == null || user.limit(Limit.CONNECTIONS) == Limit.UNLIMITED || user.hasConnection(id)) {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>A one-way send or a send-back creates what it needs even beyond the limit, and that counts. A copy of the quotas
  * to another broker group does not record who created what.
  */
-public final class CreationQuota {
+final class CreationQuota {
     private static final Logger LOG = LoggerFactory.getLogger(CreationQuota.class);
 
     /** A pull creates its group in the background, so a new name counts for this long even if it does not exist. */
@@ -59,13 +59,13 @@ public final class CreationQuota {
     }
 
     /** What happens to a request that would exceed the limit. */
-    public enum Excess {
+    enum Excess {
         REJECT,
         /** For a request that must not be dropped. The name counts only if the handler has created it. */
         ALLOW
     }
 
-    public CreationQuota(Creators creators, Topics topics, Groups groups, Throttling shared, BooleanSupplier isMaster) {
+    CreationQuota(Creators creators, Topics topics, Groups groups, Throttling shared, BooleanSupplier isMaster) {
         this.creators = creators;
         this.topics = topics;
         this.groups = groups;
@@ -74,7 +74,7 @@ public final class CreationQuota {
     }
 
     /** Runs the handler of a request that creates those of its resources of one kind that do not exist. */
-    public CompletionStage<Reply> create(
+    CompletionStage<Reply> create(
             RequestDescriptor<?> descriptor,
             Request request,
             Exchange exchange,
@@ -116,7 +116,7 @@ public final class CreationQuota {
     }
 
     /** Stops counting those of the names that do not exist, after a deletion or a failed creation. */
-    public void release(List<Resource> names) {
+    void release(List<Resource> names) {
         List<Resource> absent = names.stream().filter(name -> !exists(name)).toList();
         synchronized (this) {
             absent.forEach(pending::remove);
@@ -125,7 +125,7 @@ public final class CreationQuota {
     }
 
     /** Stops counting anything for a deleted user. */
-    public CompletableFuture<?> forget(String user) {
+    CompletableFuture<?> forget(String user) {
         synchronized (this) {
             pending.values().removeIf(entry -> entry.user.equals(user));
         }

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Which user created a topic or group, as replicated state. Only users with a limit are recorded. Thread-safe. */
-public final class Creators implements EncodedComponent {
+final class Creators implements EncodedComponent {
     private static final int BYTES_PER_ENTRY = 768;
 
     private final StateWriter log;
@@ -31,7 +31,7 @@ public final class Creators implements EncodedComponent {
     private final Map<Resource, String> creators = new ConcurrentHashMap<>();
     private final Map<String, Set<Resource>> byUser = new ConcurrentHashMap<>();
 
-    public Creators(StateWriter log, MemoryBudget budget) {
+    Creators(StateWriter log, MemoryBudget budget) {
         this.log = log;
         memory = budget.open("creators", MemoryBudget.Kind.STORED, BYTES_PER_ENTRY)
                 .countBy(creators::size);

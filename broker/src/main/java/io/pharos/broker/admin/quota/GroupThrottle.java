@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * Keeps consumer groups within their rates. Unlike {@link ReadThrottle}, it acts at each read from a queue, and
  * shortens the read. So neither large requests nor many waiting long polls cause a burst. Thread-safe.
  */
-public final class GroupThrottle implements ReadRateLimits {
+final class GroupThrottle implements ReadRateLimits {
     private final QuotaTable table;
     private final Throttling shared;
     private final Map<String, Group> groups = new ConcurrentHashMap<>();
 
-    public GroupThrottle(QuotaTable table, Throttling shared) {
+    GroupThrottle(QuotaTable table, Throttling shared) {
         this.table = table;
         this.shared = shared;
     }
@@ -50,7 +50,7 @@ public final class GroupThrottle implements ReadRateLimits {
     }
 
     /** Removes the usages whose quotas were deleted. */
-    public void prune() {
+    void prune() {
         groups.keySet().removeIf(name -> !table.appliesTo(QuotaSubject.Kind.GROUP, name));
     }
 

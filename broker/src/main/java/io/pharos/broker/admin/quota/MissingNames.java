@@ -18,9 +18,9 @@ import io.pharos.protocol.route.Names;
 import io.pharos.remoting.Exchange;
 
 /** Notes who asks for a topic or group that does not exist, so that its creation counts for that share. Thread-safe. */
-public record MissingNames(CreationRequests requests, Topics topics, Groups groups) {
+record MissingNames(CreationRequests requests, Topics topics, Groups groups) {
     /** Call it before the handler. */
-    public void note(RequestDescriptor<?> descriptor, Request request, Exchange exchange) {
+    void note(RequestDescriptor<?> descriptor, Request request, Exchange exchange) {
         if (request instanceof SendMessage send) {
             noteTopic(send.topic(), exchange);
         } else if (request instanceof PullMessage pull) {

@@ -25,18 +25,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** The operator's requests. */
-public final class QuotaHandlers {
+final class QuotaHandlers {
     private static final int MAX_GROUPS_PER_REQUEST = 100;
 
     private final QuotaTable table;
     private final GroupThrottle groupReads;
 
-    public QuotaHandlers(QuotaTable table, GroupThrottle groupReads) {
+    QuotaHandlers(QuotaTable table, GroupThrottle groupReads) {
         this.table = table;
         this.groupReads = groupReads;
     }
 
-    public void enter(RequestTable.Builder requests, Executor admin) {
+    void enter(RequestTable.Builder requests, Executor admin) {
         requests.on(admin, SetQuota.SPEC, (request, exchange) -> set(request.quota(), exchange))
                 .on(
                         admin,

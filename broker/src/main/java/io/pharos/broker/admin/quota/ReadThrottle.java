@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * Keeps pulls and pops within the rates of their user and topic. A response is charged when its size is known, and the
  * next read waits until the debt is paid. A read waits before its handler runs, so no invisible time elapses. Thread-safe.
  */
-public final class ReadThrottle {
+final class ReadThrottle {
     /** Apache RocketMQ's {@code ResponseCode.FLOW_CONTROL}, after which its consumers pull again in 20 ms. */
     private static final int FLOW_CONTROL = 215;
 
@@ -55,12 +55,12 @@ public final class ReadThrottle {
             long holdMillis,
             Function<String, Reply> timeout) {}
 
-    public ReadThrottle(Throttling shared) {
+    ReadThrottle(Throttling shared) {
         this.shared = shared;
     }
 
     /** A pull may carry an offset to commit, so one that was not served fails. */
-    public CompletionStage<Reply> pull(PullMessage pull, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+    CompletionStage<Reply> pull(PullMessage pull, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         long holdMillis = pull.has(PullMessage.SUSPEND) ? pull.suspendMillis() : 0;
         return admit(new Read(
                 pull.consumerGroup(),
@@ -73,7 +73,7 @@ public final class ReadThrottle {
     }
 
     /** A pop that was not served looks like one that found no message. */
-    public CompletionStage<Reply> pop(PopMessage pop, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+    CompletionStage<Reply> pop(PopMessage pop, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         return admit(new Read(
                 pop.group(), pop.topic(), exchange, handler, MAX_POP_DELAY_NANOS, pop.pollMillis(), reason -> {
                     var answer =
@@ -83,7 +83,7 @@ public final class ReadThrottle {
     }
 
     /** As a pop from the parent topic. */
-    public CompletionStage<Reply> pop(PopLiteMessage pop, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+    CompletionStage<Reply> pop(PopLiteMessage pop, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         return admit(new Read(
                 pop.group(),
                 pop.topic(),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps sends within the rates of their user and topic. A send waits before it is stored, so a rejection stores nothing.
  * A one-way send cannot be rejected: it is stored, and its connection is not read until the debt is paid. Thread-safe.
  */
-public final class SendThrottle {
+final class SendThrottle {
     /** The heap that a delayed send needs besides its body and properties. */
     private static final int OVERHEAD_BYTES = 1_024;
 
@@ -40,7 +40,7 @@ public final class SendThrottle {
     private final long capacityBytes;
     private final AtomicLong delayedBytes = new AtomicLong();
 
-    public SendThrottle(Throttling shared, MemoryPool memory) {
+    SendThrottle(Throttling shared, MemoryPool memory) {
         this.shared = shared;
         queues = new SendQueues(shared.timer(), shared.clock());
         capacityBytes = memory.capacityBytes();
@@ -48,16 +48,16 @@ public final class SendThrottle {
     }
 
     /** Whether no send is delayed. */
-    public boolean isIdle() {
+    boolean isIdle() {
         return queues.isEmpty();
     }
 
-    public long delayedBytes() {
+    long delayedBytes() {
         return delayedBytes.get();
     }
 
     /** Resumes all delayed sends. */
-    public CompletableFuture<Void> flush() {
+    CompletableFuture<Void> flush() {
         return queues.flushAll();
     }
 
@@ -66,7 +66,7 @@ public final class SendThrottle {
      *
      * @param counted false if another replica counts it; it then only keeps its place after the sender's delayed sends
      */
-    public CompletionStage<Reply> send(
+    CompletionStage<Reply> send(
             SendMessage send, Exchange exchange, boolean counted, Supplier<CompletionStage<Reply>> handler) {
         List<Usage> usages = counted ? shared.usages().of(exchange.credential(), send.topic()) : List.of();
         if (usages.isEmpty() && queues.isEmpty()) {
@@ -145,7 +145,7 @@ public final class SendThrottle {
     }
 
     /** See {@link io.pharos.broker.frontend.bridge.BatchQuota}. */
-    public void checkSends(@Nullable String user, String topic, int messages, long bytes, boolean isHere) {
+    void checkSends(@Nullable String user, String topic, int messages, long bytes, boolean isHere) {
         List<Usage> usages = messages > 1 ? shared.usages().of(user, topic) : List.of();
         for (Usage usage : usages) {
             checkBatch(usage, Limit.MESSAGES_IN, messages);

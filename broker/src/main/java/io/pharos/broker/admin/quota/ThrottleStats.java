@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts and logs throttled requests, by subject and limit. Thread-safe. */
-public final class ThrottleStats {
+final class ThrottleStats {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottleStats.class);
     private static final int MAX_SERIES = 1_000;
     private static final String OTHERS = "*";
@@ -31,7 +31,7 @@ public final class ThrottleStats {
 
     private record Counts(LongAdder delayed, LongAdder delayNanos, LongAdder rejected, AtomicLong nextLogNanos) {}
 
-    public ThrottleStats(LogLimiter logLimiter, Clock clock) {
+    ThrottleStats(LogLimiter logLimiter, Clock clock) {
         this.logLimiter = logLimiter;
         this.clock = clock;
     }
@@ -67,7 +67,7 @@ public final class ThrottleStats {
         return counts;
     }
 
-    public void register(ServerMetrics metrics) {
+    void register(ServerMetrics metrics) {
         counter(
                 metrics,
                 "pharos_quota_delayed_total",

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param maxDelayNanos the longest delay that a client's timeout is assumed to allow
  * @param stopping once true, nothing is delayed
  */
-public record Throttling(
+record Throttling(
         Usages usages,
         ThrottleStats stats,
         Scheduler timer,

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The usage of each user and topic that a quota applies to. Thread-safe. */
-public final class Usages {
+final class Usages {
     private final QuotaTable table;
     private final Clock clock;
     private final Map<String, Usage> users = new ConcurrentHashMap<>();
@@ -20,7 +20,7 @@ public final class Usages {
     /** The limit that a request has to wait for longest. */
     record Debt(Usage usage, Limit limit, long nanos) {}
 
-    public Usages(QuotaTable table, Clock clock) {
+    Usages(QuotaTable table, Clock clock) {
         this.table = table;
         this.clock = clock;
     }
@@ -54,7 +54,7 @@ public final class Usages {
     }
 
     /** Removes the usages whose quotas were deleted. */
-    public void prune() {
+    void prune() {
         long version = table.version();
         if (version != prunedVersion) {
             prunedVersion = version;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param liteLag the latest measurement, by parent topic
  */
-public record ActivityReport(
+record ActivityReport(
         long run,
         Topics topics,
         Groups groups,
@@ -77,7 +77,7 @@ public record ActivityReport(
         }
     }
 
-    public GetActivity.Answer read() {
+    GetActivity.Answer read() {
         synchronized (finished) {
             try {
                 return measure();

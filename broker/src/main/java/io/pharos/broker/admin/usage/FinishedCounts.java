@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the messages that each group has finished in each topic, from the progress of its lag, which costs deliveries nothing.
  * No count exceeds the deliveries, so a reset or a filter does not look like work. Not thread-safe.
  */
-public final class FinishedCounts {
+final class FinishedCounts {
     private Map<Key, Count> last = new HashMap<>();
     private Map<Key, Count> next = new HashMap<>();
     private final Map<Key, Progress> measured = new HashMap<>();

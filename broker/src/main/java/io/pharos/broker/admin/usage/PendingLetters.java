@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Counts the pending dead letters of all groups. Thread-safe; may read from disk, and does not use tiered storage. */
-public record PendingLetters(Topics topics, GroupLag lag, LagAges ages, ResentLetters settled) {
-    public List<GetInventory.Letters> all() {
+record PendingLetters(Topics topics, GroupLag lag, LagAges ages, ResentLetters settled) {
+    List<GetInventory.Letters> all() {
         List<GetInventory.Letters> all = new ArrayList<>();
         RemoteWaits.run(
                 RemoteWaits.never(0),

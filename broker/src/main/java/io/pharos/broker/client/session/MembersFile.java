@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first line is the wall-clock time in milliseconds. The further ones are {@link MemberLines}.
  */
-public final class MembersFile {
+final class MembersFile {
     private static final Logger LOG = LoggerFactory.getLogger(MembersFile.class);
 
     /** After a longer downtime, the consumers have rebalanced without this broker. */
@@ -67,13 +67,13 @@ public final class MembersFile {
     private boolean isAnyLeftOut;
 
     /** Does not access the file yet. */
-    public MembersFile(Path path, FileOps files, Clock clock) {
+    MembersFile(Path path, FileOps files, Clock clock) {
         file = GenerationalFile.sealed(path, 2, files);
         this.clock = clock;
     }
 
     /** Lets the file grow with the heap, and reports its use. Not part of the public API. */
-    public void limitBy(MemoryBudget budget) {
+    void limitBy(MemoryBudget budget) {
         maxBytes = Math.max(MemberLines.MAX_BYTES, Math.min(MAX_FILE_BYTES, budget.heapBytes() / HEAP_PER_BYTE));
         budget.report(new TableLimit(
                 new TableLimit.Description(
@@ -85,7 +85,7 @@ public final class MembersFile {
     }
 
     /** Persists the members if they have changed or the file is old. After a crash, the file is the only record. */
-    public synchronized void note(Supplier<List<Away>> members) {
+    synchronized void note(Supplier<List<Away>> members) {
         if (isLast) {
             return;
         }
@@ -96,7 +96,7 @@ public final class MembersFile {
     }
 
     /** Persists the members for the last time. Members that disconnect later do so because the broker stops. */
-    public synchronized void noteLast(List<Away> members) {
+    synchronized void noteLast(List<Away> members) {
         isLast = true;
         save(members);
     }
@@ -106,7 +106,7 @@ public final class MembersFile {
      *
      * @param disk may block
      */
-    public void remove(String group, String clientId, Scheduler disk) {
+    void remove(String group, String clientId, Scheduler disk) {
         unregistered.add(List.of(group, clientId));
         if (isRemovalScheduled.compareAndSet(false, true)) {
             Scheduler.Cancellation unused = disk.schedule(REMOVAL_DELAY, this::flush);
@@ -114,7 +114,7 @@ public final class MembersFile {
     }
 
     /** Writes the pending removals. Not part of the public API. */
-    public synchronized void flush() {
+    synchronized void flush() {
         isRemovalScheduled.set(false);
         Set<List<String>> gone = Set.copyOf(unregistered);
         unregistered.removeAll(gone);
@@ -165,7 +165,7 @@ public final class MembersFile {
      * Loads the members of the previous run. Returns none after a long downtime, or if the file is missing or
      * unreadable.
      */
-    public synchronized List<Away> load() {
+    synchronized List<Away> load() {
         try {
             Optional<byte[]> content = file.load().content();
             saved = content.isPresent() ? read(new String(content.get(), UTF_8).split("\n", -1)) : List.of();

@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Gives each message of a topic with expiry its time to live, and refuses one that cannot apply. */
-public final class ExpiryStage implements SendStage {
+final class ExpiryStage implements SendStage {
     /** These move stored messages, which keep their time to live, and which nobody could correct. */
     private static final Set<String> TOOLS = Set.of(Deduplication.TOOLS_GROUP, ReadSavedTail.RESEND_GROUP);
 
     private final ExpiringTopics topics;
     private final Clock clock;
 
-    public ExpiryStage(ExpiringTopics topics, Clock clock) {
+    ExpiryStage(ExpiringTopics topics, Clock clock) {
         this.topics = topics;
         this.clock = clock;
     }

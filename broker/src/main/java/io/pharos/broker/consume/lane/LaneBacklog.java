@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Finds and counts the unfinished messages that a base group or a lane owns. Thread-safe; blocks on disk I/O. */
-public final class LaneBacklog implements LagFacts.Shares {
+final class LaneBacklog implements LagFacts.Shares {
     /** The records of a queue that one count examines. The rest of a longer backlog is extrapolated. */
     private static final int MAX_COUNTED = 5_000;
 
@@ -45,7 +45,7 @@ public final class LaneBacklog implements LagFacts.Shares {
     /** A range in which a group owns nothing. Consumers commit over such a range late, or never. */
     private record Gap(Ownership owners, long from, long to) {}
 
-    public LaneBacklog(MessageStore store, OwedMessages owed, LaneQueues queues, LaneConsumers consumers) {
+    LaneBacklog(MessageStore store, OwedMessages owed, LaneQueues queues, LaneConsumers consumers) {
         this.store = store;
         this.owed = owed;
         this.queues = queues;

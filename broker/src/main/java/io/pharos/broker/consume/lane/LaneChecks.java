@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The checks of lanes that depend on this broker's messages and replicas. Those of their settings are in {@code GroupDraft}. */
-public record LaneChecks(LaneLog log, OwedMessages owed, LaneEndings endings) implements GroupCheck {
+record LaneChecks(LaneLog log, OwedMessages owed, LaneEndings endings) implements GroupCheck {
     @Override
     public void beforeStoring(Collection<GroupConfig> changed) {
         endings.requirePrepared(changed);

@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Opens and closes lanes on the master, and drives their hand-backs. Thread-safe; only start and stop do not block. */
-public final class LaneController implements MasterService {
+final class LaneController implements MasterService {
     private static final Logger LOG = LoggerFactory.getLogger(LaneController.class);
     private static final int RETAINED_PER_ENTRY = 300;
 
@@ -76,7 +76,7 @@ public final class LaneController implements MasterService {
     private final Map<String, Long> closingNanos = new HashMap<>();
     private long housekeepingNanos;
 
-    public LaneController(
+    LaneController(
             LaneLog log,
             LaneDirectory directory,
             LaneConsumers consumers,
@@ -112,17 +112,17 @@ public final class LaneController implements MasterService {
         job.succeeded();
     }
 
-    public BackgroundJob job() {
+    BackgroundJob job() {
         return job;
     }
 
     /** Whether {@link #step} has anything to check. */
-    public boolean hasLanes() {
+    boolean hasLanes() {
         return !table.isEmpty() || gates.hasChanges() || !directory.all().isEmpty();
     }
 
     /** Checks every lane once. One that fails does not delay the others. */
-    public synchronized void step() {
+    synchronized void step() {
         if (!isMaster) {
             gates.clear();
             return;

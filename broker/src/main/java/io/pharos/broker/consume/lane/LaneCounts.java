@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Counts the deliveries of each lane since its creation, and those of a base group since it has lanes. A local file keeps them over a
  * restart, with a line {@code group delivered failures deadLetters} for each group. Thread-safe; blocks on disk I/O.
  */
-public final class LaneCounts {
+final class LaneCounts {
     private static final Logger LOG = LoggerFactory.getLogger(LaneCounts.class);
     private static final long SAVE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -56,7 +56,7 @@ public final class LaneCounts {
         }
     }
 
-    public LaneCounts(LaneDirectory directory, Statistics statistics, Path path, Clock clock) {
+    LaneCounts(LaneDirectory directory, Statistics statistics, Path path, Clock clock) {
         this.directory = directory;
         this.statistics = statistics;
         this.clock = clock;
@@ -67,12 +67,12 @@ public final class LaneCounts {
     }
 
     /** Does not block. */
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return totals.isEmpty();
     }
 
     /** Follows the creation and deletion of lanes, and saves the counts periodically. */
-    public synchronized void maintain() {
+    synchronized void maintain() {
         if (!lanes.equals(directory.all()) || clock.monotonicNanos() - savedNanos >= SAVE_NANOS) {
             save();
         }
@@ -105,7 +105,7 @@ public final class LaneCounts {
     }
 
     /** Writes the file if the counts have changed. */
-    public synchronized void save() {
+    synchronized void save() {
         savedNanos = clock.monotonicNanos();
         Map<String, Counts> now = current();
         if (now.equals(saved)) {

@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The lanes among the groups. Thread-safe. */
-public final class LaneDirectory {
+final class LaneDirectory {
     private final Groups groups;
     private @Nullable DataVersion version;
     private SortedMap<String, LaneSettings> lanes = new TreeMap<>();
 
-    public LaneDirectory(Groups groups) {
+    LaneDirectory(Groups groups) {
         this.groups = groups;
     }
 

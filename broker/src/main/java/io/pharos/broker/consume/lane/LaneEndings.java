@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  *                               otherwise the lane keeps the settings that it has inherited
  * </pre>
  */
-public final class LaneEndings {
+final class LaneEndings {
     /** Together, these are shorter than the timeout of the tools. */
     private static final int MAX_STEPS = 75;
 
@@ -62,7 +62,7 @@ public final class LaneEndings {
         }
     }
 
-    public LaneEndings(
+    LaneEndings(
             LaneController controller,
             LaneLog log,
             LaneDirectory directory,

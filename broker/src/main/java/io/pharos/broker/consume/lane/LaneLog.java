@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Stores the master's changes of lanes, and makes the reads that a change concerns wait for it. Blocks; not thread-safe. */
-public record LaneLog(StorageFeature storage, LaneQueues queues) {
+record LaneLog(StorageFeature storage, LaneQueues queues) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Work that may wait for the log. */

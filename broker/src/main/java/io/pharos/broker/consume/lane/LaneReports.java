@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Shows a base group and its lanes side by side. Thread-safe; may read from disk. */
-public record LaneReports(
+record LaneReports(
         LaneQueues queues,
         LaneDirectory directory,
         LaneConsumers consumers,
@@ -30,7 +30,7 @@ public record LaneReports(
         Statistics statistics,
         LaneCounts counts) {
     /** See {@link GetLanes}. */
-    public List<GetLanes.Row> rows(String group) {
+    List<GetLanes.Row> rows(String group) {
         String base = queues.baseOf(group);
         Map<String, LaneSettings> lanes = directory.of(base);
         if (lanes.isEmpty()) {
@@ -45,7 +45,7 @@ public record LaneReports(
     }
 
     /** Reads the messages that the next count of each lane's lag would have to read. Does not use tiered storage. */
-    public void prepareCounts() {
+    void prepareCounts() {
         RemoteWaits.run(
                 RemoteWaits.never(0),
                 () -> directory.all().entrySet().stream()
@@ -56,7 +56,7 @@ public record LaneReports(
     }
 
     /** Registers the gauge of each lane's state. */
-    public void register(BrokerMetrics metrics) {
+    void register(BrokerMetrics metrics) {
         metrics.gauges(
                 "pharos_lane_open",
                 "1 while a lane takes messages from its base group, otherwise 0.",

@@ -25,9 +25,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Takes part in the requests that change, delete or reset groups. They run on threads that may block. */
-public record LaneRequests(AccessGuard guard, LaneQueues queues, LaneController controller, LaneEndings endings) {
+record LaneRequests(AccessGuard guard, LaneQueues queues, LaneController controller, LaneEndings endings) {
     /** The handlers must be in the table. */
-    public void intercept(RequestTable.Builder table) {
+    void intercept(RequestTable.Builder table) {
         table.intercept(
                         CreateGroup.SPEC.code(),
                         (request, exchange, handler) ->
@@ -98,7 +98,7 @@ public record LaneRequests(AccessGuard guard, LaneQueues queues, LaneController 
     }
 
     /** Handles {@link CheckGroupDeletion}. */
-    public Reply checkDeletion(CheckGroupDeletion request) {
+    Reply checkDeletion(CheckGroupDeletion request) {
         return run("group not checked", () -> {
             endings.checkDeletion(List.of(request.group()));
             return Reply.OK;

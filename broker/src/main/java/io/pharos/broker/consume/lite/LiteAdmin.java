@@ -23,18 +23,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The requests with which Pharos's tools list lite topics and reset their offsets, and the lag for metrics. Thread-safe. */
-public final class LiteAdmin {
+final class LiteAdmin {
     private final LiteService service;
     private final LiteContext context;
     private final AtomicBoolean measuring = new AtomicBoolean();
     private volatile Map<String, ListLiteTopics.Listing> measured = Map.of();
 
-    public LiteAdmin(LiteService service) {
+    LiteAdmin(LiteService service) {
         this.service = service;
         context = service.context();
     }
 
-    public void enter(RequestTable.Builder table) {
+    void enter(RequestTable.Builder table) {
         table.onEventLoop(ListLiteTopics.SPEC, (request, exchange) -> list(request))
                 .onEventLoop(ResetLiteOffset.SPEC, this::reset);
     }
@@ -97,7 +97,7 @@ public final class LiteAdmin {
     }
 
     /** Reports no topic names, because the runtime info needs no right on topics. */
-    public Map<String, String> runtimeInfo() {
+    Map<String, String> runtimeInfo() {
         List<String> withNames;
         synchronized (context.state()) {
             withNames = context.state().parents().values().stream()
@@ -113,7 +113,7 @@ public final class LiteAdmin {
     }
 
     /** The totals of each parent, as they are now. */
-    public CompletableFuture<Map<String, ListLiteTopics.Listing>> totals() {
+    CompletableFuture<Map<String, ListLiteTopics.Listing>> totals() {
         Map<String, ListLiteTopics.Listing> all = new ConcurrentSkipListMap<>();
         CompletableFuture<?> done = CompletableFuture.completedFuture(null);
         for (String topic : context.state().parents().keySet()) {
@@ -124,7 +124,7 @@ public final class LiteAdmin {
     }
 
     /** Starts to refresh {@link #measured}, unless that is in progress. */
-    public void measure() {
+    void measure() {
         if (!measuring.getAndSet(true)) {
             CompletableFuture<?> unused =
                     totals().thenAccept(all -> measured = all).whenComplete((done, failure) -> measuring.set(false));
@@ -132,7 +132,7 @@ public final class LiteAdmin {
     }
 
     /** The last result of {@link #measure}. */
-    public Map<String, ListLiteTopics.Listing> measured() {
+    Map<String, ListLiteTopics.Listing> measured() {
         return measured;
     }
 }

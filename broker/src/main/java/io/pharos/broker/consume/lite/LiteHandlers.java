@@ -33,7 +33,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of lite consumers. */
-public final class LiteHandlers implements LiteReceipts {
+final class LiteHandlers implements LiteReceipts {
     /** Keeps the header of a response small. The client learns of the other names with its next request. */
     private static final int MAX_EVICTED_NAMES = 200;
 
@@ -43,14 +43,14 @@ public final class LiteHandlers implements LiteReceipts {
     private final PopConsumers consumers;
 
     /** {@code observer} is notified of delivered messages. */
-    public LiteHandlers(LiteService service, PullObserver observer, AccessGuard guard, PopConsumers consumers) {
+    LiteHandlers(LiteService service, PullObserver observer, AccessGuard guard, PopConsumers consumers) {
         this.consumers = consumers;
         this.service = service;
         this.observer = observer;
         this.guard = guard;
     }
 
-    public void enter(RequestTable.Builder table) {
+    void enter(RequestTable.Builder table) {
         table.onEventLoop(PopLiteMessage.SPEC, this::pop)
                 .onEventLoop(PopLiteMessage.AWAIT, this::pop)
                 .onEventLoop(ChangeLiteSubscriptions.SPEC, this::subscribe);

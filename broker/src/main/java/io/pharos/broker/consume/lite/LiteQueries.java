@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The responses to {@code mqadmin}'s queries about lite topics, in Apache RocketMQ's JSON. Thread-safe. */
-public final class LiteQueries {
+final class LiteQueries {
     private static final int DEFAULT_TOP = 50;
     private static final int MAX_CLIENT_NAMES = 10_000;
 
@@ -46,7 +46,7 @@ public final class LiteQueries {
     /** {@code earliestMillis} is the store time of the first unconsumed message; -1 if there is none. */
     private record Lag(String name, long count, long earliestMillis) {}
 
-    public LiteQueries(LiteService service, Topics topics, Groups groups, AccessGuard guard) {
+    LiteQueries(LiteService service, Topics topics, Groups groups, AccessGuard guard) {
         this.service = service;
         this.topics = topics;
         this.groups = groups;
@@ -54,7 +54,7 @@ public final class LiteQueries {
         context = service.context();
     }
 
-    public void enter(RequestTable.Builder table) {
+    void enter(RequestTable.Builder table) {
         table.onEventLoop(LiteQuery.BROKER, (query, exchange) -> respond(this::broker))
                 .onEventLoop(LiteQuery.PARENT, (query, exchange) -> respond(json -> parent(query, json)))
                 .onEventLoop(LiteQuery.NAME, (query, exchange) -> respond(json -> name(query, json)))

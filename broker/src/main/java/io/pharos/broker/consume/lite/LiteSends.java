@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Checks and stores the messages of lite topics. Thread-safe. */
-public final class LiteSends implements SendStage {
+final class LiteSends implements SendStage {
     /** New names leave this part of the heap in the budget, so that a group can still get cursors for all of them. */
     private static final int RESERVED_PART = 25;
 
@@ -38,7 +38,7 @@ public final class LiteSends implements SendStage {
     private final StateLog log;
     private final TableLimit limit;
 
-    public LiteSends(LiteService service, StateLog log, MemoryBudget budget) {
+    LiteSends(LiteService service, StateLog log, MemoryBudget budget) {
         this.service = service;
         this.log = log;
         long heapBytes = budget.heapBytes();

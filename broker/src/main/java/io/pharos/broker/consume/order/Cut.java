@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param targets the queues that get keys from another queue, in ascending order
  * @param released the broker groups for whose messages nothing waits any longer
  */
-public record Cut(
+record Cut(
         String broker,
         SlotMove move,
         GetSlots.Phase phase,

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores the master's cuts. Thread-safe; blocks, and throws {@link RequestFailed} if a change is not confirmed. */
-public final class CutLog {
+final class CutLog {
     private static final Logger LOG = LoggerFactory.getLogger(CutLog.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -35,7 +35,7 @@ public final class CutLog {
     private final String ownName;
     private final MemoryAccount memory;
 
-    public CutLog(FeatureContext context, StorageFeature storage, CutTable table, SendGate gate) {
+    CutLog(FeatureContext context, StorageFeature storage, CutTable table, SendGate gate) {
         this.storage = storage;
         this.table = table;
         this.gate = gate;
@@ -48,7 +48,7 @@ public final class CutLog {
     }
 
     /** Begins a move. Of two moves from the same slots, the second is refused. */
-    public synchronized void begin(String topic, SlotMove move) {
+    synchronized void begin(String topic, SlotMove move) {
         Slots own = table.latest(topic).move().to();
         if (own.version() > move.from().version() && !own.equals(move.to())) {
             throw new RequestFailed(
@@ -85,7 +85,7 @@ public final class CutLog {
     }
 
     /** See {@link ReleaseSlots}. */
-    public synchronized void release(String topic, String broker) {
+    synchronized void release(String topic, String broker) {
         try {
             storage.state().requireLevel(table);
         } catch (StoreRefused refused) {

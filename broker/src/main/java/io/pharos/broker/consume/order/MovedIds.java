@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /** Lets deduplication follow a key: for one window after a move, the other masters of the topic are asked for each new id. Thread-safe. */
-public final class MovedIds implements EarlierSends {
+final class MovedIds implements EarlierSends {
     /** A command records a move before it changes the routes, which producers then follow late. */
     private static final Duration MARGIN = Duration.ofMinutes(2);
 
@@ -28,7 +28,7 @@ public final class MovedIds implements EarlierSends {
     private final Clock clock;
     private final Cache<String, Boolean> avoided;
 
-    public MovedIds(CutTable table, SlotPeers peers, Clock clock) {
+    MovedIds(CutTable table, SlotPeers peers, Clock clock) {
         this.table = table;
         this.peers = peers;
         this.clock = clock;

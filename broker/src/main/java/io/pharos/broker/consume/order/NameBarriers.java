@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Holds a lite topic's first message after a move, until its group has finished the name at the other broker groups. Each name
  * waits by itself, because most have no subscriber for a long time. Nothing is stored. Thread-safe; never blocks.
  */
-public final class NameBarriers implements NameOrder {
+final class NameBarriers implements NameOrder {
     /** A poller asks again at once, and a reset must find the barrier closed soon. */
     private static final Duration MEMORY = Duration.ofSeconds(5);
 
@@ -51,7 +51,7 @@ public final class NameBarriers implements NameOrder {
         volatile GetSlots.@Nullable Wait report;
     }
 
-    public NameBarriers(CutTable table, SlotPeers peers, Clock clock) {
+    NameBarriers(CutTable table, SlotPeers peers, Clock clock) {
         this.table = table;
         this.peers = peers;
         this.clock = clock;
@@ -93,7 +93,7 @@ public final class NameBarriers implements NameOrder {
     }
 
     /** Asks the other masters about the names that wait. */
-    public void tick() {
+    void tick() {
         long oldest = clock.monotonicNanos() - MEMORY.toNanos();
         barriers.asMap()
                 .values()

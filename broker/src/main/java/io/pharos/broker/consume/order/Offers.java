@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** What this master knows of the queues and the producers of each topic. Thread-safe. */
-public final class Offers implements MasterService {
+final class Offers implements MasterService {
     private final FeatureContext context;
     private final OrderedReaders readers;
     private final SendGate gate;
@@ -33,7 +33,7 @@ public final class Offers implements MasterService {
     private volatile Set<String> inherited = Set.of();
 
     /** {@code oldestTransaction} gives the age of a topic's oldest open transaction, or zero. */
-    public Offers(
+    Offers(
             FeatureContext context,
             OrderedReaders readers,
             SendGate gate,
@@ -77,7 +77,7 @@ public final class Offers implements MasterService {
     }
 
     /** Finds the topics with keys that are read in order, and forgets former producers. May read from disk. */
-    public void refresh() {
+    void refresh() {
         gate.forget(context.clock().monotonicNanos() - routeLifetime().toNanos());
         Set<String> keyed = gate.topicsWithKeys();
         keyed.removeIf(topic -> gate.ordered().contains(topic)

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * replica has its own file. Earlier releases and Apache RocketMQ ignore it, and without it a group only waits longer. Thread-safe;
  * blocks on disk I/O.
  */
-public final class ProgressFile {
+final class ProgressFile {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressFile.class);
 
     private final GenerationalFile file;
@@ -27,7 +27,7 @@ public final class ProgressFile {
     /** {@code isNewStore} says that a build with this file has created the store, or has taken it over from Apache RocketMQ. */
     record Content(boolean isNewStore, List<KnownProgress> groups) {}
 
-    public ProgressFile(Path path, Barriers barriers) {
+    ProgressFile(Path path, Barriers barriers) {
         this.barriers = barriers;
         file = GenerationalFile.sealed(path, 2, FileOps.system());
         saved = load(file);
@@ -49,17 +49,17 @@ public final class ProgressFile {
     }
 
     /** Whether the store has no earlier release to go back to. */
-    public boolean isNewStore() {
+    boolean isNewStore() {
         return isNewStore;
     }
 
-    public void storeCreated() {
+    void storeCreated() {
         isNewStore = true;
         save();
     }
 
     /** Writes the file if its content has changed. A failure is repeated only for the next change. */
-    public synchronized void save() {
+    synchronized void save() {
         Content now = new Content(isNewStore, barriers.known());
         if (!now.equals(saved)) {
             saved = now;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports how far groups are in this broker's queues, and passes the reports of all brokers to the barriers. Thread-safe; may read from disk. */
-public final class ReaderProgress {
+final class ReaderProgress {
     /** A queue is searched for stuck keys once its first unfinished message has stayed the same for this long, and again after it. */
     private static final Duration STUCK_TIME = Duration.ofSeconds(1);
 
@@ -42,7 +42,7 @@ public final class ReaderProgress {
 
     private record Search(long first, long nanos, UnfinishedKeys.@Nullable Found found) {}
 
-    public ReaderProgress(OrderedReaders readers, UnfinishedKeys keys, String ownName, Clock clock) {
+    ReaderProgress(OrderedReaders readers, UnfinishedKeys keys, String ownName, Clock clock) {
         this.readers = readers;
         this.keys = keys;
         this.ownName = ownName;

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses the sends that would put a key on the wrong side of a cut. Thread-safe; never blocks. */
-public final class SendGate {
+final class SendGate {
     /** A gRPC producer's send must succeed within its attempts, also if the masters do not respond. */
     private static final Duration MAX_HOLD = Duration.ofMillis(1_500);
 
@@ -80,7 +80,7 @@ public final class SendGate {
         }
     }
 
-    public SendGate(
+    SendGate(
             CutTable table,
             Function<String, @Nullable TopicConfig> topics,
             Function<String, CompletableFuture<Optional<TopicRoute>>> routes,
@@ -96,7 +96,7 @@ public final class SendGate {
     }
 
     /** Intercepts a send. */
-    public CompletionStage<Reply> send(Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
+    CompletionStage<Reply> send(Request request, Exchange exchange, Supplier<CompletionStage<Reply>> handler) {
         SendMessage send = (SendMessage) request;
         Traffic own = traffic.get(send.topic());
         if (send.queueId() < 0 || (own == null && !exists(send.topic()))) {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Exchanges each topic's slots and its groups' progress with the other masters, and takes the steps of its {@link MoveMachine}. A
  * topic has at most one round in progress, so a peer that does not respond delays no other topic. Thread-safe.
  */
-public final class SlotExchange {
+final class SlotExchange {
     private static final Logger LOG = LoggerFactory.getLogger(SlotExchange.class);
 
     /** How soon a change of the route is noticed, and a broker or a name server that was away learns the slots. */
@@ -84,7 +84,7 @@ public final class SlotExchange {
         }
     }
 
-    public SlotExchange(
+    SlotExchange(
             FeatureContext context,
             CutLog log,
             SendGate gate,
@@ -113,7 +113,7 @@ public final class SlotExchange {
     }
 
     /** Starts the rounds that are due. Never blocks. */
-    public void tick() {
+    void tick() {
         Map<String, Set<String>> waiting = barriers.waitingGroups();
         Set<String> justWaiting = barriers.topicsWithNewWaits();
         Set<String> holding = barriers.topicsWithHeldKeys();
@@ -322,14 +322,14 @@ public final class SlotExchange {
     }
 
     /** Forgets what a group has finished, because its offsets are reset. */
-    public void offsetsReset(String topic, String group) {
+    void offsetsReset(String topic, String group) {
         if (!table.of(topic).isEmpty() && readers.groups().contains(group)) {
             progress.reset(topic, group);
         }
     }
 
     /** Handles a peer's request. */
-    public Answer answer(ExchangeSlots request) {
+    Answer answer(ExchangeSlots request) {
         String topic = request.topic();
         Cut latest = table.latest(topic);
         gate.noteVersion(topic, request.version());
@@ -340,7 +340,7 @@ public final class SlotExchange {
     }
 
     /** Handles a command's request. Returns whether the limits are new. */
-    public boolean limit(String topic, LimitSlots.Limits limits) {
+    boolean limit(String topic, LimitSlots.Limits limits) {
         if (table.of(topic).isEmpty()) {
             return false;
         }
@@ -350,7 +350,7 @@ public final class SlotExchange {
     }
 
     /** Handles a command's own move. */
-    public void begin(String topic, SlotMove move) {
+    void begin(String topic, SlotMove move) {
         if (!move.participants().isEmpty()
                 || (move.from().isFixed() && !move.to().isFixed())) {
             roundsOf(topic).machine.pause(now());

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Calls the other masters of a topic, and the name servers. Thread-safe; never blocks. */
-public record SlotPeers(ClusterClient cluster, String ownName) {
+record SlotPeers(ClusterClient cluster, String ownName) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final TopicRoute NO_ROUTE = new TopicRoute(List.of(), List.of(), Map.of(), null, null);
 

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Describes the slots and waits of topics for tools. Thread-safe; may read from disk. */
-public record SlotReports(
+record SlotReports(
         OrderedReaders readers, SendGate gate, SlotExchange exchange, NameBarriers names, Offers offers, Clock clock) {
-    public List<GetSlots.Status> report(GetSlots request) {
+    List<GetSlots.Status> report(GetSlots request) {
         OrderedReaders.Demand demand = readers.demand(request.topic(), gate.topicsWithKeys()::contains);
         String named = request.topic();
         if (named != null) {

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The requests for queue assignments and request modes. */
-public final class AssignmentHandlers {
+final class AssignmentHandlers {
     private final RequestModes modes;
     private final Directory directory;
     private final Clients clients;
@@ -37,7 +37,7 @@ public final class AssignmentHandlers {
     private final Supplier<Defaults> defaults;
 
     /** What a group's attributes require of its assignments. */
-    public interface Groups {
+    interface Groups {
         /** Whether each member must pop from every broker group. */
         boolean broadcasts(String group);
 
@@ -51,9 +51,9 @@ public final class AssignmentHandlers {
      * @param pop the mode of a group without one of its own
      * @param balances false assigns all queues to each consumer
      */
-    public record Defaults(boolean pop, int sharedConsumers, boolean balances) {}
+    record Defaults(boolean pop, int sharedConsumers, boolean balances) {}
 
-    public AssignmentHandlers(
+    AssignmentHandlers(
             RequestModes modes,
             Directory directory,
             Clients clients,
@@ -68,7 +68,7 @@ public final class AssignmentHandlers {
         this.defaults = defaults;
     }
 
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, QueryAssignment.SPEC, (request, exchange) -> assign(request))
                 .on(admin, SetRequestMode.SPEC, this::setMode)
                 .on(admin, GetAllRequestModes.SPEC, Handler.answering((request, exchange) -> Reply.ok(modes.encode())));

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subscribedMillisAgo as in {@link io.pharos.protocol.internal.pop.NamedPop}
  */
-public record PopClient(String id, long subscribedMillisAgo) {
+record PopClient(String id, long subscribedMillisAgo) {
     /** Finds a client that names itself only in its heartbeats. */
-    public interface Members {
+    interface Members {
         @Nullable
         PopClient find(String group, Connection connection);
 

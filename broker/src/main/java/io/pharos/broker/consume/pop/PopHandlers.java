@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of pop consumers. */
-public final class PopHandlers {
+final class PopHandlers {
     private final PopService service;
     private final Statistics observer;
     private final AccessGuard guard;
@@ -55,7 +55,7 @@ public final class PopHandlers {
     private final PopFailures failures;
 
     /** {@code observer} is notified of delivered messages. */
-    public PopHandlers(
+    PopHandlers(
             PopService service,
             Statistics observer,
             AccessGuard guard,
@@ -74,7 +74,7 @@ public final class PopHandlers {
     }
 
     /** {@code disk} runs peeks. */
-    public void enter(RequestTable.Builder table, Executor disk) {
+    void enter(RequestTable.Builder table, Executor disk) {
         table.onEventLoop(PopMessage.SPEC, this::ackAndPop)
                 .onEventLoop(AckMessage.SPEC, (request, exchange) -> ack(request, exchange))
                 .onEventLoop(BatchAck.SPEC, (request, exchange) -> ack(request))

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * Frees the keys of Apache RocketMQ's push consumers in pop mode, which drop their prefetched messages when they shut down. A
  * consumer that has only lost its connection can still acknowledge, and one that has only unregistered may still work. Thread-safe.
  */
-public final class StoppedConsumers {
+final class StoppedConsumers {
     /** Lets a listener that is running end. */
     private static final long RELEASE_MILLIS = 1_000;
 
@@ -22,18 +22,18 @@ public final class StoppedConsumers {
     /** The groups from which each open connection has unregistered. */
     private final Map<Connection, Set<String>> left = new ConcurrentHashMap<>();
 
-    public StoppedConsumers(PopService service, Executor worker) {
+    StoppedConsumers(PopService service, Executor worker) {
         this.service = service;
         this.worker = worker;
     }
 
     /** A member of a group with keys has unregistered. */
-    public void unregistered(String group, Connection connection) {
+    void unregistered(String group, Connection connection) {
         left.computeIfAbsent(connection, first -> ConcurrentHashMap.newKeySet()).add(group);
         left.keySet().stream().filter(known -> !known.isOpen()).forEach(this::closed);
     }
 
-    public void closed(Connection connection) {
+    void closed(Connection connection) {
         Set<String> groups = left.remove(connection);
         if (groups != null) {
             int holder = GetPopConsumers.holderOf(connection.peer());

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Moves retries between Pharos's forms and Apache RocketMQ's. A pop there reads only {@code %RETRY%GROUP_TOPIC}, a pop in order reads
  * no retry topic, and a pull reads only {@code %RETRY%GROUP}. A copy is stored before its original ends. Blocks.
  */
-public final class ApacheRetries implements ApacheDestination {
+final class ApacheRetries implements ApacheDestination {
     private static final Logger LOG = LoggerFactory.getLogger(ApacheRetries.class);
 
     private final RetryMover.Sources sources;
@@ -48,7 +48,7 @@ public final class ApacheRetries implements ApacheDestination {
     private final Groups groups;
     private final Timers timers;
 
-    public ApacheRetries(RetryMover.Sources sources, Groups groups, Timers timers) {
+    ApacheRetries(RetryMover.Sources sources, Groups groups, Timers timers) {
         this.sources = sources;
         this.groups = groups;
         this.timers = timers;
@@ -94,7 +94,7 @@ public final class ApacheRetries implements ApacheDestination {
     }
 
     /** Turns the popped messages that wait for a retry into timers, and moves the due retries. No consumer may be served meanwhile. */
-    public void handOver() throws IOException {
+    void handOver() throws IOException {
         Set<ListPopRetries.Retry> seen = new HashSet<>();
         for (List<ListPopRetries.Retry> page = movable(); seen.addAll(page); page = movable()) {
             List<CompletableFuture<?>> copies = new ArrayList<>();
@@ -120,7 +120,7 @@ public final class ApacheRetries implements ApacheDestination {
     }
 
     /** The others keep their place, so their group's offset stays before them. */
-    public List<ListPopRetries.Retry> movable() {
+    List<ListPopRetries.Retry> movable() {
         return sources.pops().reports().retries().stream()
                 .filter(retry -> !retry.ordered())
                 .toList();
@@ -183,7 +183,7 @@ public final class ApacheRetries implements ApacheDestination {
     }
 
     /** The groups that pop, and have retries which cannot be handed over: those in a delay level, and any of a group that pops in order. */
-    public List<String> groupsWithUnreadableRetries() throws IOException {
+    List<String> groupsWithUnreadableRetries() throws IOException {
         Set<String> found = new TreeSet<>();
         Set<String> popping = new HashSet<>();
         for (GroupConfig group : groups.all().values()) {
@@ -223,7 +223,7 @@ public final class ApacheRetries implements ApacheDestination {
     }
 
     /** Gives each popped message that Apache RocketMQ has left unacknowledged a retry at the end of its invisible time. */
-    public void takeOver(long timerSlotMillis) throws IOException {
+    void takeOver(long timerSlotMillis) throws IOException {
         ApachePops pops = new ApachePops(store, timerSlotMillis);
         List<CompletableFuture<?>> copies = new ArrayList<>();
         for (ApachePops.Pop pop : pops.all()) {

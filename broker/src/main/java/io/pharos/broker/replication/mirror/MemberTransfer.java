@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Carries the members of consumer groups through a switch of regions. A standby is in no route, so it gets no heartbeats, and
  * as the new master it must learn the members from the former one. Thread-safe.
  */
-public record MemberTransfer(MovingMembers members) {
+record MemberTransfer(MovingMembers members) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberTransfer.class);
 
     /** Sends are held meanwhile. */
@@ -27,7 +27,7 @@ public record MemberTransfer(MovingMembers members) {
     private static final Duration REFRESH_PERIOD = Duration.ofSeconds(2);
 
     /** Expects the members of the former master, and follows their departures there until all have arrived. Blocks. */
-    public void takeFrom(String address, ReplicaContext context) {
+    void takeFrom(String address, ReplicaContext context) {
         try {
             fetch(address, context).thenAccept(members::expect).join();
             refreshLater(address, context);

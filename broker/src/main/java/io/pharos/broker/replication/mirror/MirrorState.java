@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link MirrorFacts} as replicated state. Thread-safe. */
-public final class MirrorState implements EncodedComponent {
+final class MirrorState implements EncodedComponent {
     private static final int FEATURE_LEVEL = 4;
     private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("the regions", 1);
     private static final int SEAL = 1;
@@ -30,31 +30,31 @@ public final class MirrorState implements EncodedComponent {
     private volatile MirrorFacts facts = MirrorFacts.NONE;
 
     /** {@code onSeal} runs after a seal is applied, and must not block. */
-    public MirrorState(Runnable onSeal) {
+    MirrorState(Runnable onSeal) {
         this.onSeal = onSeal;
     }
 
-    public MirrorFacts facts() {
+    MirrorFacts facts() {
         return facts;
     }
 
-    public static byte[] seal(ActiveRegion next) {
+    static byte[] seal(ActiveRegion next) {
         return new Encoder().int8(SEAL).text(next.name()).number(next.term()).toBytes();
     }
 
-    public static byte[] started(long term) {
+    static byte[] started(long term) {
         return new Encoder().int8(STARTED).number(term).toBytes();
     }
 
-    public static byte[] synced(long term) {
+    static byte[] synced(long term) {
         return new Encoder().int8(SYNCED).number(term).toBytes();
     }
 
-    public static byte[] putStandby(String address, Known standby) {
+    static byte[] putStandby(String address, Known standby) {
         return write(new Encoder().int8(PUT_STANDBY), address, standby).toBytes();
     }
 
-    public static byte[] removeStandby(String address) {
+    static byte[] removeStandby(String address) {
         return new Encoder().int8(REMOVE_STANDBY).text(address).toBytes();
     }
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The messages that a replica had, and that the other region lacked when it was promoted. Each file has whole commit log
  * records, and is named by the tail's last epoch and its first offset. Only an operator deletes one. Blocks. Thread-safe.
  */
-public final class SavedTails {
+final class SavedTails {
     private static final Logger LOG = LoggerFactory.getLogger(SavedTails.class);
     private static final String NAME = "\\d{1,18}-\\d{1,18}";
     private static final int PAGE_BYTES = 1 << 20;
@@ -35,13 +35,13 @@ public final class SavedTails {
     private final ReplicaLog log;
     private final Path directory;
 
-    public SavedTails(ReplicaLog log, Path directory) {
+    SavedTails(ReplicaLog log, Path directory) {
         this.log = log;
         this.directory = directory;
     }
 
     /** Durably saves the messages from an offset to the log's end. Writes no file if there are none. */
-    public void save(long epoch, long from) throws IOException {
+    void save(long epoch, long from) throws IOException {
         if (list().stream().anyMatch(tail -> covers(tail.name(), epoch, from))) {
             return;
         }
@@ -78,7 +78,7 @@ public final class SavedTails {
     }
 
     /** The topics that the active region has deleted since its log and a tail diverged. Some may exist again. */
-    public List<String> deletedSince(String name) {
+    List<String> deletedSince(String name) {
         long from = startOf(checked(name));
         return log.deletedTopics().entrySet().stream()
                 .filter(deletion -> deletion.getValue() > from)
@@ -110,7 +110,7 @@ public final class SavedTails {
         }
     }
 
-    public List<GetMirrorStatus.Tail> list() throws IOException {
+    List<GetMirrorStatus.Tail> list() throws IOException {
         List<GetMirrorStatus.Tail> tails = new ArrayList<>();
         if (Files.isDirectory(directory)) {
             try (Stream<Path> files = Files.list(directory)) {
@@ -126,7 +126,7 @@ public final class SavedTails {
     }
 
     /** Whole records from a record's position on: about a megabyte, at least one, and none at the file's end. */
-    public byte[] read(String name, long position) throws IOException {
+    byte[] read(String name, long position) throws IOException {
         try (FileChannel file = FileChannel.open(fileOf(name))) {
             ByteBuffer page = read(file, position, PAGE_BYTES);
             int end = 0;
@@ -154,7 +154,7 @@ public final class SavedTails {
     }
 
     /** Returns whether the file existed. */
-    public boolean delete(String name) throws IOException {
+    boolean delete(String name) throws IOException {
         return Files.deleteIfExists(fileOf(name));
     }
 

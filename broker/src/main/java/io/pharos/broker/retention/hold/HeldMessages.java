@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The messages from each holding group's offset on, unless they exceed the maximum age. The offsets are read for each decision, so a
  * reset or a new hold protects at once. Only the search for old messages runs in the background, and a late one keeps more. Thread-safe.
  */
-public final class HeldMessages implements Holds {
+final class HeldMessages implements Holds {
     private static final long SEARCH_PERIOD_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final int MAX_REPORTED = 1_000;
     private static final int MAX_DOWNLOADS = 32;
@@ -45,14 +45,14 @@ public final class HeldMessages implements Holds {
     /** The result of a search for a queue's first message that is young enough. {@code begun} tells topics of one name apart. */
     private record Search(long maxAgeMillis, long begun, long cutoffMillis, long firstYoung) {}
 
-    public HeldMessages(Holders holders, Offsets offsets, MessageStore store, RetentionPolicy retention) {
+    HeldMessages(Holders holders, Offsets offsets, MessageStore store, RetentionPolicy retention) {
         this.holders = holders;
         this.offsets = offsets;
         this.store = store;
         this.retention = retention;
     }
 
-    public BackgroundJob job() {
+    BackgroundJob job() {
         return job;
     }
 

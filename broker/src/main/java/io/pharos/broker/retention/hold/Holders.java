@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which groups hold which topics. A name without a group holds nothing, so the deletion of a group ends its holds. Thread-safe; never blocks. */
-public final class Holders {
+final class Holders {
     private final Topics topics;
     private final Groups groups;
     private final RetryTopics retryTopics;
@@ -33,7 +33,7 @@ public final class Holders {
     private record Lanes(@Nullable GroupTable table, Map<String, List<String>> byBase) {}
 
     /** Follows the topics' attributes from now on. */
-    public Holders(Topics topics, Groups groups, Offsets offsets) {
+    Holders(Topics topics, Groups groups, Offsets offsets) {
         this.topics = topics;
         this.groups = groups;
         retryTopics = new RetryTopics(offsets::topicsOf, topic -> topics.find(topic) != null, groups::contains);
@@ -46,12 +46,12 @@ public final class Holders {
     }
 
     /** By topic, as they are configured. */
-    public Map<String, TopicHold> configured() {
+    Map<String, TopicHold> configured() {
         return new TreeMap<>(byTopic);
     }
 
     /** Whether a topic's hold names a group. */
-    public boolean isNamed(String group, String topic) {
+    boolean isNamed(String group, String topic) {
         TopicHold hold = byTopic.get(topic);
         return hold != null && hold.groups().contains(group);
     }

@@ -16,12 +16,12 @@ import java.util.TreeMap;
  * Activates the {@code reserve.time} that a request changes. The record precedes the topic's own, so a failure between the two
  * leaves a value that is not active and expires nothing.
  */
-public final class RetentionChanges implements TopicCheck {
+final class RetentionChanges implements TopicCheck {
     private final RetentionTable table;
     private final ChangeLog log;
     private final MemoryAccount memory;
 
-    public RetentionChanges(RetentionTable table, ChangeLog log, MemoryAccount memory) {
+    RetentionChanges(RetentionTable table, ChangeLog log, MemoryAccount memory) {
         this.table = table;
         this.log = log;
         this.memory = memory;

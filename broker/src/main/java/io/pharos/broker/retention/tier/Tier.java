@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * A broker's tiered storage. Every replica follows the catalog and reads from the tier; only the master writes to it. A broker
  * without an object store still follows the catalog, so that it neither skips nor deletes what its group relies on.
  */
-public final class Tier implements MasterService, AutoCloseable {
+final class Tier implements MasterService, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Tier.class);
     private static final Duration TIDY_PERIOD = Duration.ofMinutes(10);
 
@@ -66,7 +66,7 @@ public final class Tier implements MasterService, AutoCloseable {
      * @param memory counts the catalog, in bytes
      * @param pools closed with this tier, before the object store that they call
      */
-    public Tier(
+    Tier(
             TierSettings settings,
             MessageStore store,
             StateLog log,
@@ -114,25 +114,25 @@ public final class Tier implements MasterService, AutoCloseable {
     }
 
     /** False while the clock of an S3 service is unknown, or the broker's is ahead of it. Never calls the bucket. */
-    public boolean isClockConfirmed() {
+    boolean isClockConfirmed() {
         return context == null || context.bucketClock().confirms();
     }
 
     /** The estimated heap of what was read from the tier. */
-    public long cachedBytes() {
+    long cachedBytes() {
         return context == null ? 0 : context.packs().cachedBytes();
     }
 
-    public ExtensionPoint<StandbyProgress> standbys() {
+    ExtensionPoint<StandbyProgress> standbys() {
         return standbys;
     }
 
-    public StateComponent state() {
+    StateComponent state() {
         return state;
     }
 
     /** After the state log has started: lets queues that have lost their files continue after their messages in the tier. */
-    public void resumeLostQueues() throws IOException {
+    void resumeLostQueues() throws IOException {
         ObjectCatalog catalog = state.catalog();
         if (settings.detach() || store.logEnd() == store.logStart()) {
             return;
@@ -183,7 +183,7 @@ public final class Tier implements MasterService, AutoCloseable {
      * After an unplanned promotion, the other region's master may still run. It stops uploading and deleting once the
      * bucket's owner has a later generation than its catalog. Does not wait for the record.
      */
-    public void claimNextGeneration() {
+    void claimNextGeneration() {
         ObjectCatalog.Identity own = state.catalog().identity();
         if (own != null) {
             CatalogChange claim = new CatalogChange.Claim(new ObjectCatalog.Identity(own.id(), own.generation() + 1));
@@ -208,7 +208,7 @@ public final class Tier implements MasterService, AutoCloseable {
      * @param now whether to upload and delete whatever the periods and the delays of retries
      * @return whether more is due
      */
-    public boolean step(boolean now) {
+    boolean step(boolean now) {
         Term current = term;
         try {
             if (current != null
@@ -242,7 +242,7 @@ public final class Tier implements MasterService, AutoCloseable {
     }
 
     /** Never calls the object store, but may read the local disk. */
-    public TierStatus status() {
+    TierStatus status() {
         ObjectCatalog catalog = state.catalog();
         String problem = problem();
         long oldest = -1;
@@ -284,12 +284,12 @@ public final class Tier implements MasterService, AutoCloseable {
     }
 
     /** The uncompressed bytes of each topic's records in the tier. */
-    public Map<String, Long> topicBytes() {
+    Map<String, Long> topicBytes() {
         return state.catalog().topicBytes();
     }
 
     /** For each topic that has any, the number of unexpired messages that only the tier has. Reads every such queue. */
-    public Map<String, Long> tierOnlyMessages() throws IOException {
+    Map<String, Long> tierOnlyMessages() throws IOException {
         Map<String, Long> messages = new TreeMap<>();
         for (var queue : state.catalog().queues()) {
             long count = store.localTier().localMin(queue) - store.minOffset(queue.topic(), queue.queueId());
@@ -301,7 +301,7 @@ public final class Tier implements MasterService, AutoCloseable {
     }
 
     /** Compares the object store with the catalog. With {@code deep}, it reads every object and checks all checksums. */
-    public TierVerification verify(boolean deep) throws IOException {
+    TierVerification verify(boolean deep) throws IOException {
         if (context == null) {
             throw new IOException("this broker has no tiered storage; set tieredStoreUrl");
         }

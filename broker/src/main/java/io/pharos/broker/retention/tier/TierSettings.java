@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param formerName {@code CLUSTER/NAME} before a rename that the name servers have accepted; otherwise empty
  * @param site changes with the name servers
  */
-public record TierSettings(
+record TierSettings(
         String cluster,
         String brokerName,
         Duration window,

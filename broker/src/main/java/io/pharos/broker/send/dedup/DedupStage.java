@@ -17,12 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Stores only the new messages of a send to a topic with a deduplication window. */
-public final class DedupStage implements SendStage {
+final class DedupStage implements SendStage {
     private final Deduplicator deduplicator;
     private final Timers timers;
     private final RecoveredSends recovered;
 
-    public DedupStage(Deduplicator deduplicator, Timers timers, RecoveredSends recovered) {
+    DedupStage(Deduplicator deduplicator, Timers timers, RecoveredSends recovered) {
         this.deduplicator = deduplicator;
         this.timers = timers;
         this.recovered = recovered;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * after a file was lost, or after the disk was full. Entries of truncated records stay, because a candidate is always
  * compared with the log. Thread-safe.
  */
-public final class DedupState implements StateComponent {
+final class DedupState implements StateComponent {
     private static final Logger LOG = LoggerFactory.getLogger(DedupState.class);
 
     private static final int FEATURE_LEVEL = 2;
@@ -51,7 +51,7 @@ public final class DedupState implements StateComponent {
      *
      * @param longestWindow of all topics, in milliseconds
      */
-    public DedupState(Path directory, MessageStore store, LongSupplier longestWindow, Clock clock) {
+    DedupState(Path directory, MessageStore store, LongSupplier longestWindow, Clock clock) {
         index = new IdIndex(directory);
         this.store = store;
         this.longestWindow = longestWindow;
@@ -119,20 +119,20 @@ public final class DedupState implements StateComponent {
     }
 
     /** Whether the index has the ids of all applied records. */
-    public boolean isComplete() {
+    boolean isComplete() {
         return gap.get() == null;
     }
 
-    public long ids() {
+    long ids() {
         return index.count();
     }
 
-    public long indexBytes() {
+    long indexBytes() {
         return index.bytes();
     }
 
     /** Deletes expired tables. */
-    public void expire() throws IOException {
+    void expire() throws IOException {
         index.expire(store.expiry().cutoff(0).millis());
     }
 
@@ -142,7 +142,7 @@ public final class DedupState implements StateComponent {
      * @param isMaster a master has the whole log, and a slave may still be copying it
      * @return whether the gap has shrunk
      */
-    public boolean rebuildStep(boolean isMaster) throws IOException {
+    boolean rebuildStep(boolean isMaster) throws IOException {
         synchronized (rebuilding) {
             Gap current = gap.get();
             if (current == null) {

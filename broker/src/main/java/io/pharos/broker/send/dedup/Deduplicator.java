@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * thread. A candidate is read from the log and compared, on a pool. The index has only confirmed records, so a repeat of an
  * unconfirmed message waits. Thread-safe.
  */
-public final class Deduplicator implements MasterService {
+final class Deduplicator implements MasterService {
     private static final Logger LOG = LoggerFactory.getLogger(Deduplicator.class);
 
     private static final int CONFIRM_TIMEOUT_SECONDS = 5;
@@ -89,7 +89,7 @@ public final class Deduplicator implements MasterService {
      * @param duplicates counts them by topic
      * @param unverified counts by topic the ids whose first record retention has deleted, or whose former group is silent
      */
-    public record Context(
+    record Context(
             LongSupplier maxIds,
             Executor lookups,
             LongPredicate isOpenTransaction,
@@ -102,7 +102,7 @@ public final class Deduplicator implements MasterService {
 
     /** Stores the new messages before it returns, through the state log, and makes the response. */
     @FunctionalInterface
-    public interface Outcome {
+    interface Outcome {
         CompletionStage<Reply> apply(DuplicateCheck verdict);
     }
 
@@ -120,7 +120,7 @@ public final class Deduplicator implements MasterService {
         }
     }
 
-    public Deduplicator(DedupState ids, MessageStore store, StateLog state, MemoryBudget budget, Context context) {
+    Deduplicator(DedupState ids, MessageStore store, StateLog state, MemoryBudget budget, Context context) {
         this.ids = ids;
         this.store = store;
         this.state = state;
@@ -153,12 +153,12 @@ public final class Deduplicator implements MasterService {
     }
 
     /** Frees the claims of an idle broker. */
-    public void releaseApplied() {
+    void releaseApplied() {
         long unused = claims.releaseApplied();
     }
 
     /** Stores messages of one queue, so that the index gets their ids. */
-    public CompletableFuture<Appended> append(List<Message> messages, @Nullable SentBatch sent, boolean wait) {
+    CompletableFuture<Appended> append(List<Message> messages, @Nullable SentBatch sent, boolean wait) {
         return state.appendBatchUnapplied(messages, sent, wait);
     }
 
@@ -169,7 +169,7 @@ public final class Deduplicator implements MasterService {
      * @param recovered null for the messages of a producer
      * @throws RequestFailed also in the result
      */
-    public CompletionStage<Reply> admit(
+    CompletionStage<Reply> admit(
             List<Message> messages,
             long windowMillis,
             boolean isHalf,
@@ -196,7 +196,7 @@ public final class Deduplicator implements MasterService {
     }
 
     /** Serves a broker that has got keys of this one. The result has the records that a repeat here would get. */
-    public CompletableFuture<byte[]> find(FindEarlierSends request, long windowMillis) {
+    CompletableFuture<byte[]> find(FindEarlierSends request, long windowMillis) {
         checkServing();
         Set<DedupId> wanted = request.ids().stream()
                 .map(id -> new DedupId(request.topic(), id.idempotencyKey(), id.text()))

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Which messages of a request are new, and what the others repeat. */
-public final class DuplicateCheck {
+final class DuplicateCheck {
     private final List<Message> fresh;
     private final int[] positions;
     private final @Nullable Original[] originals;
@@ -33,22 +33,22 @@ public final class DuplicateCheck {
     }
 
     /** The messages to store, in their order. The first of each id carries the mark that the index is derived from. */
-    public List<Message> fresh() {
+    List<Message> fresh() {
         return fresh;
     }
 
     /** The number of messages in the request. */
-    public int size() {
+    int size() {
         return positions.length;
     }
 
     /** What a message of the request repeats; null if it has a {@link #position}. */
-    public @Nullable Original original(int index) {
+    @Nullable Original original(int index) {
         return originals[index];
     }
 
     /** The message among {@link #fresh} that stands for one of the request. */
-    public int position(int index) {
+    int position(int index) {
         return positions[index];
     }
 }

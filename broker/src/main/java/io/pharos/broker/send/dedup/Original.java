@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param isWaiting whether it was stored as a delayed, timed or half message
  * @param dueMillis 0 unless it is a timed message
  */
-public record Original(
+record Original(
         MessageRecord record,
         @Nullable Appended appended,
         int queueId,

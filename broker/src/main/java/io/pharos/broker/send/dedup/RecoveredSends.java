@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param isOpen whether the half message at a log offset has no applied decision
  */
-public record RecoveredSends(MessageStore store, LongPredicate isOpen) {
+record RecoveredSends(MessageStore store, LongPredicate isOpen) {
     /** Whether the first message with the id stands for the recovered one. A rolled-back transaction does not. */
     boolean isDuplicate(Message recovered, boolean isHalf, MessageRecord first) {
         String ownKey = uniqueKey(recovered.properties());

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Records the sends that reach a read-only broker, so that a drain sees producers which keep an old route. Thread-safe. */
-public final class LateSendTracker {
+final class LateSendTracker {
     private static final int MAX_REPORTED = 100;
 
     private final ServicePermission permission;
@@ -28,13 +28,13 @@ public final class LateSendTracker {
         }
     }
 
-    public LateSendTracker(ServicePermission permission, Clock clock) {
+    LateSendTracker(ServicePermission permission, Clock clock) {
         this.permission = permission;
         this.clock = clock;
     }
 
     /** Call it for each send, before it may be refused. */
-    public void record(String topic) {
+    void record(String topic) {
         if (!allowsWrites(permission.announced())) {
             byTopic.merge(topic, new Sends(allowsWrites(permission.enforced()) ? 0 : 1, nowMillis(), 0), Sends::plus);
         } else if (!byTopic.isEmpty()) {
@@ -51,7 +51,7 @@ public final class LateSendTracker {
     }
 
     /** The entry of the runtime info, with the most recent topics. */
-    public Map<String, String> runtimeInfo() {
+    Map<String, String> runtimeInfo() {
         if (allowsWrites(permission.announced())) {
             byTopic.clear();
         }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Sets, cancels and lists timers by name. Thread-safe, and safe to call on an event loop unless a method says otherwise. Refusals are {@link RequestFailed},
  * thrown or in the result.
  */
-public final class NamedTimers {
+final class NamedTimers {
     /** Bounds the time of one request, in timers of all topics. */
     private static final int MAX_SCANNED = 100_000;
 
@@ -43,10 +43,10 @@ public final class NamedTimers {
      *
      * @param hit whether it has removed a pending timer; false also if the record is not replicated or flushed in time
      */
-    public record Change(Appended appended, boolean hit) {}
+    record Change(Appended appended, boolean hit) {}
 
     /** {@code lookups} reads timer files. */
-    public NamedTimers(TimerTable table, Timers timers, Parking parking, StateLog state, Executor lookups) {
+    NamedTimers(TimerTable table, Timers timers, Parking parking, StateLog state, Executor lookups) {
         this.table = table;
         this.timers = timers;
         this.parking = parking;
@@ -56,7 +56,7 @@ public final class NamedTimers {
     }
 
     /** Stores a message until it is due, in place of the pending timer of its name. */
-    public CompletableFuture<Change> set(TimerName name, Message message, long dueMillis, boolean wait) {
+    CompletableFuture<Change> set(TimerName name, Message message, long dueMillis, boolean wait) {
         timers.checkNotBacklogged();
         StoreResponses.checkWritable(parking.store());
         state.requireLevel(TimerNames.FEATURE_LEVEL);
@@ -66,7 +66,7 @@ public final class NamedTimers {
     }
 
     /** Completes with whether a timer was pending. If so, it will never be delivered. */
-    public CompletableFuture<Boolean> cancel(String topic, String text) {
+    CompletableFuture<Boolean> cancel(String topic, String text) {
         StoreResponses.checkMaster(parking.store());
         check(topic, text);
         TimerName name = new TimerName(topic, text);
@@ -127,7 +127,7 @@ public final class NamedTimers {
     }
 
     /** One page of a topic's timers, with and without names. Reads from the disk. */
-    public ListPendingTimers.Page list(ListPendingTimers request) {
+    ListPendingTimers.Page list(ListPendingTimers request) {
         try {
             return read(request);
         } catch (IOException failure) {

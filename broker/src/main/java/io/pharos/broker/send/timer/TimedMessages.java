@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The records of timed messages. Source of the properties: Apache RocketMQ's {@code HookUtils}. */
-public final class TimedMessages {
+final class TimedMessages {
     /** Clients recognize the refusal of a timer by this start of its remark. */
-    public static final String ILLEGAL = "the timer message is illegal: ";
+    static final String ILLEGAL = "the timer message is illegal: ";
 
     /** Set in the ids of Apache RocketMQ's timers, and in no commit log offset. */
     static final long APACHE_ID = 1L << 55;

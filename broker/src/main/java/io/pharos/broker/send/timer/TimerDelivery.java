@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A master's scheduled work on timers: it appends each due message to its real topic. */
-public final class TimerDelivery implements ScheduledWork, MasterService {
+final class TimerDelivery implements ScheduledWork, MasterService {
     private static final Logger LOG = LoggerFactory.getLogger(TimerDelivery.class);
 
     /** Timers that are due this close together are delivered in one step, which saves thread wake-ups. */
@@ -51,7 +51,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
      *
      * @param delivered receives the topic and the number of delivered messages
      */
-    public TimerDelivery(
+    TimerDelivery(
             TimerTable table,
             Parking parking,
             StateWriter state,
@@ -170,7 +170,7 @@ public final class TimerDelivery implements ScheduledWork, MasterService {
     }
 
     /** How long the oldest due timer has been waiting; 0 if none is due. */
-    public long latenessMillis(long nowMillis) {
+    long latenessMillis(long nowMillis) {
         try {
             return Math.max(0, nowMillis - table.nextDueMillis());
         } catch (IOException failure) {

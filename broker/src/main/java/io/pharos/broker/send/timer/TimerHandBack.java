@@ -22,11 +22,11 @@ import java.util.Map;
  * Stores the pending timers in Apache RocketMQ's timer topic, which Pharos reads too. Nothing else may deliver or append meanwhile. A
  * crash can duplicate one page of timers, and loses none. Source of the form: its {@code HookUtils} and {@code TimerMessageStore}.
  */
-public record TimerHandBack(MessageStore store, StateWriter state, TimerTable table, Timers timers, long slotMillis) {
+record TimerHandBack(MessageStore store, StateWriter state, TimerTable table, Timers timers, long slotMillis) {
     private static final String ROLL_TIMES = "TIMER_ROLL_TIMES";
 
     /** Whether this retention would delete a pending timer's message at Apache RocketMQ. May read from disk. */
-    public boolean losesTimers(Duration retention, Duration rollWindow, long nowMillis) {
+    boolean losesTimers(Duration retention, Duration rollWindow, long nowMillis) {
         try {
             return retention.compareTo(rollWindow) < 0
                     && !table.listWithClaimed(new TimerKey(nowMillis + retention.toMillis(), 0))
@@ -37,7 +37,7 @@ public record TimerHandBack(MessageStore store, StateWriter state, TimerTable ta
     }
 
     /** Apache RocketMQ's timer files must have been retired, so that it reads only what this appends. */
-    public void run(ApacheDestination destination) {
+    void run(ApacheDestination destination) {
         long end = store.logEnd();
         table.releaseAll();
         List<ListTimers.Timer> page = timers.list(TimerKey.FIRST);
@@ -88,7 +88,7 @@ public record TimerHandBack(MessageStore store, StateWriter state, TimerTable ta
      * After a return, reads the timers from Apache RocketMQ's files again, because its retention may have deleted the records of their
      * deliveries. Timers that only Pharos has would be lost by that, so with those the table stays as the log has left it.
      */
-    public void reload() throws IOException {
+    void reload() throws IOException {
         List<TimerTable.Pending> page = table.listWithClaimed(TimerKey.FIRST);
         while (!page.isEmpty()) {
             if (page.stream().anyMatch(timer -> (timer.key().id() & TimedMessages.APACHE_ID) == 0)) {

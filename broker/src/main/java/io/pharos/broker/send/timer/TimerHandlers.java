@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** The remoting requests about timed messages. */
-public final class TimerHandlers {
+final class TimerHandlers {
     private final Timers timers;
     private final BooleanSupplier writable;
 
@@ -26,13 +26,13 @@ public final class TimerHandlers {
      *
      * @param writable whether the broker's permission allows sends
      */
-    public TimerHandlers(Timers timers, BooleanSupplier writable) {
+    TimerHandlers(Timers timers, BooleanSupplier writable) {
         this.timers = timers;
         this.writable = writable;
     }
 
     /** Registers the handlers. */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.onEventLoop(
                         RecallMessage.SPEC,
                         (request, exchange) -> timers.recall(request.topic(), request.handle())

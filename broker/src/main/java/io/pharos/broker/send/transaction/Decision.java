@@ -3,7 +3,7 @@ package io.pharos.broker.send.transaction;
 import io.pharos.broker.core.message.TransactionFormat;
 
 /** How a transaction ends. */
-public enum Decision {
+enum Decision {
     COMMIT("committed"),
     ROLLBACK("rolled back"),
 

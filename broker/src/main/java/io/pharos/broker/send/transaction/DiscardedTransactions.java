@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The discarded transactions that their producers can still decide, derived from the commit log. Each is one bit at the
  * queue offset of its half message, so a faulty producer cannot fill the heap. Thread-safe.
  */
-public final class DiscardedTransactions implements EncodedComponent {
+final class DiscardedTransactions implements EncodedComponent {
     static final int FEATURE_LEVEL = 2;
     private static final SnapshotFormat FORMAT = SnapshotFormat.versioned("discarded transactions", 1);
     private static final int ROLLBACK = 1;
@@ -36,7 +36,7 @@ public final class DiscardedTransactions implements EncodedComponent {
     private final Map<Long, OpenTransaction> deciding = new HashMap<>();
 
     /** {@code oldestHalf} is the queue offset of the oldest retained half message. */
-    public DiscardedTransactions(LongSupplier oldestHalf) {
+    DiscardedTransactions(LongSupplier oldestHalf) {
         this.oldestHalf = oldestHalf;
     }
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends transaction checks to producers. */
 @FunctionalInterface
-public interface TransactionChecker {
+interface TransactionChecker {
     /** A live producer of a group; null if there is none. Must not block. */
     @Nullable
     Producer find(String producerGroup, String topic);

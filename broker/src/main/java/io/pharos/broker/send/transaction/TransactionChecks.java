@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * A master's scheduled work on transactions: it asks producers about undecided ones, discards those that stay
  * undecided, and writes the op records and offsets from which Apache RocketMQ can resume.
  */
-public final class TransactionChecks implements ScheduledWork, MasterService {
+final class TransactionChecks implements ScheduledWork, MasterService {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionChecks.class);
     private static final long MIN_SCAN_MILLIS = 50;
     private static final long MAX_SCAN_MILLIS = 1_000;
@@ -72,7 +72,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
      *
      * @param progress stores the offset of {@link TransactionFormat#GROUP} in a topic
      */
-    public TransactionChecks(
+    TransactionChecks(
             TransactionTable table,
             Transactions transactions,
             TransactionChecker checker,
@@ -133,7 +133,7 @@ public final class TransactionChecks implements ScheduledWork, MasterService {
     }
 
     /** Writes op records for the transactions that ended without one, and stores the resume offsets. */
-    public synchronized void report() {
+    synchronized void report() {
         for (List<Long> ended = table.unreported(0, OFFSETS_PER_OP);
                 !ended.isEmpty();
                 ended = table.unreported(ended.get(ended.size() - 1) + 1, OFFSETS_PER_OP)) {

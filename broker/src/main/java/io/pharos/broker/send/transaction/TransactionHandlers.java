@@ -29,21 +29,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The remoting requests about transactions. */
-public final class TransactionHandlers {
+final class TransactionHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionHandlers.class);
 
     private final Transactions transactions;
     private final AccessGuard guard;
     private final LogLimiter logLimiter;
 
-    public TransactionHandlers(Transactions transactions, AccessGuard guard, LogLimiter logLimiter) {
+    TransactionHandlers(Transactions transactions, AccessGuard guard, LogLimiter logLimiter) {
         this.guard = guard;
         this.transactions = transactions;
         this.logLimiter = logLimiter;
     }
 
     /** Registers the handlers. */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         table.onEventLoop(EndTransaction.SPEC, this::end)
                 .on(admin, ResumeCheckHalfMessage.SPEC, this::resume)
                 .on(admin, ResolveTransaction.SPEC, this::resolve)
@@ -59,7 +59,7 @@ public final class TransactionHandlers {
      *
      * @param producers a live connection of a producer group that may send to a topic; null if it has none
      */
-    public static TransactionChecker checker(
+    static TransactionChecker checker(
             String brokerName, BiFunction<String, String, @Nullable Connection> producers) {
         return (group, topic) -> {
             Connection connection = producers.apply(group, topic);

@@ -9,5 +9,5 @@ package io.pharos.broker.send.transaction;
  * @param maxAgeMillis age at which it is discarded, before retention deletes it
  * @param maxOpen open transactions above which half messages are refused
  */
-public record TransactionSettings(
+record TransactionSettings(
         boolean enabled, long timeoutMillis, long intervalMillis, int maxChecks, long maxAgeMillis, int maxOpen) {}

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * The open transactions, derived from the commit log. A half message opens one. The committed message, an op record or
  * the discarded copy ends it. Apache RocketMQ writes the same records, so its log gives the same table. Thread-safe.
  */
-public final class TransactionTable implements EncodedComponent {
+final class TransactionTable implements EncodedComponent {
     /** The kind of the record that counts checks. */
     private static final int CHECKED = 1;
 
@@ -48,7 +48,7 @@ public final class TransactionTable implements EncodedComponent {
      */
     private static final SnapshotFormat FORMAT_WITH_DISCARDED = SnapshotFormat.versioned("transactions", 2);
 
-    public static final int RETAINED_PER_TRANSACTION = 500;
+    static final int RETAINED_PER_TRANSACTION = 500;
     private static final int MAX_RECENT = 10_000;
     private static final int MAX_UNREPORTED = 500_000;
 
@@ -81,11 +81,11 @@ public final class TransactionTable implements EncodedComponent {
 
     /** Replays the half and op records that a store had before its first snapshot. */
     @FunctionalInterface
-    public interface History {
+    interface History {
         void replay(Consumer<MessageRecord> visitor) throws IOException;
     }
 
-    public TransactionTable(MessageStore store, History history) {
+    TransactionTable(MessageStore store, History history) {
         this.store = store;
         this.history = history;
         store.expiry().keepWaiting(this::firstWaiting);
@@ -317,7 +317,7 @@ public final class TransactionTable implements EncodedComponent {
     }
 
     /** The number of open transactions. */
-    public synchronized int size() {
+    synchronized int size() {
         return size + announced.size();
     }
 
@@ -335,12 +335,12 @@ public final class TransactionTable implements EncodedComponent {
     }
 
     /** An estimate of the table's heap. Takes no lock. */
-    public long retainedBytes() {
+    long retainedBytes() {
         return (long) size * RETAINED_PER_TRANSACTION + nameBytes.total();
     }
 
     /** The number of open transactions by real topic. */
-    public synchronized Map<String, Long> countByTopic() {
+    synchronized Map<String, Long> countByTopic() {
         return byQueueOffset.values().stream()
                 .collect(Collectors.groupingBy(open -> open.half.topic(), Collectors.counting()));
     }

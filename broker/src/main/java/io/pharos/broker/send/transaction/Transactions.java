@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * Opens and ends transactions. The first decision holds, and a discard is not a decision. Thread-safe, and safe to call on an event
  * loop. Refusals are {@link RequestFailed}, thrown or in the result.
  */
-public final class Transactions {
+final class Transactions {
     private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
     private static final int PAGE_SIZE = 1_000;
 
@@ -74,7 +74,7 @@ public final class Transactions {
 
     /** Receives the decisions that this broker has made. */
     @FunctionalInterface
-    public interface Listener {
+    interface Listener {
         void ended(String topic, Decision decision, long ageMillis);
     }
 
@@ -84,14 +84,14 @@ public final class Transactions {
      * @param delays turns a committed message into a delayed or timed one, if it requests that
      * @param lookups reads half messages that are not in the page cache
      */
-    public record Context(
+    record Context(
             Supplier<TransactionSettings> settings,
             UnaryOperator<Message> delays,
             Executor lookups,
             Listener listener,
             Clock clock) {}
 
-    public Transactions(
+    Transactions(
             TransactionTable table,
             DiscardedTransactions discarded,
             Parking parking,
@@ -121,17 +121,17 @@ public final class Transactions {
                 table.nameBytesByTopic());
     }
 
-    public List<TableLimit> limits() {
+    List<TableLimit> limits() {
         return List.of(openLimit, nameLimit);
     }
 
     /** The number of a topic's open transactions. */
-    public long openIn(String topic) {
+    long openIn(String topic) {
         return openLimit.usedBy(topic);
     }
 
     /** The age of a topic's oldest open transaction; zero if it has none. */
-    public Duration oldestAge(String topic) {
+    Duration oldestAge(String topic) {
         List<OpenTransaction> oldest = openIn(topic) == 0
                 ? List.of()
                 : table.select(open -> open.half.topic().equals(topic), 0, 1);
@@ -166,7 +166,7 @@ public final class Transactions {
     }
 
     /** Stores a half message. The group is used if the message names none. */
-    public CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
+    CompletableFuture<Appended> prepare(Message message, String producerGroup, boolean wait) {
         return open(HalfMessages.half(message, producerGroup), wait);
     }
 
@@ -188,18 +188,18 @@ public final class Transactions {
     }
 
     /** Whether the half message at a commit log offset has no applied decision. */
-    public boolean isOpen(long physicalOffset) {
+    boolean isOpen(long physicalOffset) {
         return table.find(physicalOffset, null) != null;
     }
 
     /** Whether the half message at a commit log offset still waits for its decision. */
-    public boolean isUndecided(long physicalOffset) {
+    boolean isUndecided(long physicalOffset) {
         OpenTransaction open = table.find(physicalOffset, null);
         return open != null && open.claim.get() == null;
     }
 
     /** Whether a half message is known to be rolled back. A discarded one may still commit. May read from the disk. */
-    public boolean isRolledBack(MessageRecord half) {
+    boolean isRolledBack(MessageRecord half) {
         OpenTransaction open = table.find(half.physicalOffset(), null);
         if (open != null) {
             OpenTransaction.Claim claim = open.claim.get();
@@ -223,7 +223,7 @@ public final class Transactions {
     }
 
     /** Ends the transaction that a producer names by its offsets. {@code checkTopic} throws unless the producer may send to it. */
-    public CompletionStage<@Nullable Void> end(EndTransaction request, Consumer<String> checkTopic) {
+    CompletionStage<@Nullable Void> end(EndTransaction request, Consumer<String> checkTopic) {
         StoreResponses.checkMaster(store);
         if (request.decision() == 0) {
             return CompletableFuture.completedFuture(null);
@@ -246,7 +246,7 @@ public final class Transactions {
     }
 
     /** Ends a transaction for an operator. Code 22 means that it is not open. */
-    public CompletionStage<@Nullable Void> resolve(String id, Decision decision) {
+    CompletionStage<@Nullable Void> resolve(String id, Decision decision) {
         StoreResponses.checkMaster(store);
         OpenTransaction open = table.find(id);
         if (open != null) {
@@ -540,7 +540,7 @@ public final class Transactions {
     }
 
     /** Reopens a discarded transaction. Reads from the disk. */
-    public CompletionStage<Appended> resume(long physicalOffset) {
+    CompletionStage<Appended> resume(long physicalOffset) {
         StoreResponses.checkMaster(store);
         MessageRecord record = new MessageLookup(store)
                 .at(physicalOffset, Scope.INCLUDING_EXPIRED)
@@ -568,7 +568,7 @@ public final class Transactions {
     }
 
     /** One page of open transactions. */
-    public List<ListTransactions.Transaction> list(ListTransactions request) {
+    List<ListTransactions.Transaction> list(ListTransactions request) {
         Predicate<OpenTransaction> matches =
                 open -> (request.topic() == null || open.half.topic().equals(request.topic()))
                         && (request.producerGroup() == null || open.half.group().equals(request.producerGroup()));

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The empty file {@code users-pending} keeps a store new across restarts, until it has stored those users.
  */
-public final class FirstUsers {
+final class FirstUsers {
     private static final Logger LOG = LoggerFactory.getLogger(FirstUsers.class);
 
     private final Accounts accounts;
@@ -39,7 +39,7 @@ public final class FirstUsers {
     private boolean isDenied;
     private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
-    public FirstUsers(AccessControl access, AccessSetup setup, FeatureContext context) {
+    FirstUsers(AccessControl access, AccessSetup setup, FeatureContext context) {
         this.context = context;
         accounts = access.accounts;
         server = setup.peerCredential();
@@ -48,7 +48,7 @@ public final class FirstUsers {
     }
 
     /** Makes the first attempt. Call it before the broker appends to its log or opens its port. */
-    public synchronized void start(boolean isLogEmpty) {
+    synchronized void start(boolean isLogEmpty) {
         isPending = isLogEmpty || Files.exists(marker);
         if (isPending && accounts.lacksConfigured() && !context.config().get().get(AccessKeys.ALLOW_WEAKER)) {
             accounts.withhold(PeerUsers.NO_USERS);
@@ -67,16 +67,16 @@ public final class FirstUsers {
     }
 
     /** Completes once the store has its users, or waiting for them is of no use. */
-    public CompletableFuture<Boolean> whenDecided() {
+    CompletableFuture<Boolean> whenDecided() {
         return decided.copy();
     }
 
-    public boolean isPending() {
+    boolean isPending() {
         return isPending;
     }
 
     /** Asks again until the users are stored, because a replica can wait for its election while a secret is rotated. */
-    public synchronized void refresh() {
+    synchronized void refresh() {
         if (isPending && !accounts.lacksConfigured()) {
             mark(false);
         } else if (isPending

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The ACL 1.0 files of a broker as they are now. {@link #current} is for any thread, {@link #reload} for one. */
-public final class PlainAclFiles {
+final class PlainAclFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PlainAclFiles.class);
 
     private final Path main;
@@ -53,20 +53,20 @@ public final class PlainAclFiles {
     }
 
     /** Reads the files for the first time. The exception has the file, the line and the cause. */
-    public static PlainAclFiles open(Settings config) throws IOException {
+    static PlainAclFiles open(Settings config) throws IOException {
         PlainAclFiles files = new PlainAclFiles(config);
         files.load(files.list());
         return files;
     }
 
     /** The accounts that {@code migrateAuthFromV1Enabled} imports. The files may be gone once it has done so. */
-    public static List<UserDetails> toMigrate(Settings config) throws IOException {
+    static List<UserDetails> toMigrate(Settings config) throws IOException {
         PlainAcl acl = PlainAcl.read(new PlainAclFiles(config).list());
         acl.warnings().forEach(warning -> LOG.warn("configuration remark=[{}]", warning));
         return acl.users();
     }
 
-    public PlainAcl current() {
+    PlainAcl current() {
         return current;
     }
 
@@ -74,7 +74,7 @@ public final class PlainAclFiles {
      * Returns whether changed files were loaded. A change must last until the next call, so that a file that is being
      * written, and lacks its last restrictions, is not used. Files that are invalid change nothing.
      */
-    public boolean reload() {
+    boolean reload() {
         try {
             List<Path> files = list();
             List<String> before = seen;

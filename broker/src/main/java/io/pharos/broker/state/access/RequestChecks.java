@@ -55,7 +55,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds each request's gate and its step of the stage {@code AUTHORIZE} from its descriptor. */
-public final class RequestChecks {
+final class RequestChecks {
     /** These settings open the broker, so Update on the cluster does not suffice to change them. */
     private static final Set<String> SUPER_USER_KEYS =
             Set.of(AccessKeys.REPORT_ONLY.name(), ReplicationKeys.HA_ALLOW.name());
@@ -71,7 +71,7 @@ public final class RequestChecks {
     private final Set<Integer> unauthorized;
 
     /** {@code lookups} reads records from the disk. */
-    public RequestChecks(AccessControl access, Settings config, MessageStore store, Executor lookups) {
+    RequestChecks(AccessControl access, Settings config, MessageStore store, Executor lookups) {
         this.access = access;
         this.store = store;
         messages = new MessageLookup(store);
@@ -86,7 +86,7 @@ public final class RequestChecks {
     }
 
     /** Verifies the signature after the rule of the plane, and before the request is decoded. */
-    public @Nullable Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate plane) {
+    @Nullable Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate plane) {
         Authorization.Audience audience = descriptor.authorization().audience();
         if (audience == Authorization.Audience.ANYBODY) {
             return plane;
@@ -120,7 +120,7 @@ public final class RequestChecks {
     }
 
     /** The table of all offsets is on the broker plane, but a user's own view of it is a client's query. */
-    public @Nullable Gate withOwnViews(RequestDescriptor<?> descriptor, @Nullable Gate plane, AccessRules rules) {
+    @Nullable Gate withOwnViews(RequestDescriptor<?> descriptor, @Nullable Gate plane, AccessRules rules) {
         if (plane == null
                 || !descriptor.spec().equals(GetAllConsumerOffset.SPEC)
                 || isListed(unauthenticated, descriptor)) {
@@ -147,7 +147,7 @@ public final class RequestChecks {
     }
 
     /** Checks the rights. Null if the gate has decided already. */
-    public @Nullable Interceptor step(RequestDescriptor<?> descriptor) {
+    @Nullable Interceptor step(RequestDescriptor<?> descriptor) {
         return switch (descriptor.authorization().audience()) {
             case ANYBODY, SERVERS -> null;
             case ADMINISTRATORS -> new Check(descriptor)::administer;
@@ -156,7 +156,7 @@ public final class RequestChecks {
     }
 
     /** Checks the resources that a gRPC client's request names, before it is forwarded to another group. */
-    public void checkForwarded(RequestDescriptor<?> descriptor, Request request, Exchange exchange) {
+    void checkForwarded(RequestDescriptor<?> descriptor, Request request, Exchange exchange) {
         access.require(exchange, descriptor.plane(), new Check(descriptor).needsOf(descriptor.resourcesOf(request)));
     }
 

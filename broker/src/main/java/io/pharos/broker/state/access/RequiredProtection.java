@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A store keeps the strongest protection that a master has enforced. A broker with weaker settings does not start on that store,
  * and serves no client once it has copied it. Thread-safe.
  */
-public final class RequiredProtection {
+final class RequiredProtection {
     /** With these, the tools find out what is wrong with a broker. They reveal no message, topic or user. */
     private static final Set<RequestSpec<?>> DIAGNOSTICS = Set.of(
             GetBrokerConfig.SPEC,
@@ -46,7 +46,7 @@ public final class RequiredProtection {
     }
 
     /** Why this broker must not serve its store; null if it may. */
-    public @Nullable String problem() {
+    @Nullable String problem() {
         Protection required = table.protection();
         return own.isWeakerThan(required) && !mayWeaken
                 ? "this store has been served with " + required.settings + ", and this broker's settings are weaker;"
@@ -55,7 +55,7 @@ public final class RequiredProtection {
     }
 
     /** Fails the startup for a {@link #problem}. */
-    public void checkAtStartup() throws IOException {
+    void checkAtStartup() throws IOException {
         String problem = problem();
         if (problem != null) {
             throw new IOException(problem);
@@ -71,7 +71,7 @@ public final class RequiredProtection {
     }
 
     /** Refuses a request while there is a {@link #problem}, with a code after which clients try another broker. */
-    public @Nullable Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate next) {
+    @Nullable Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate next) {
         if (own == Protection.AUTHORIZATION
                 || descriptor.plane() == Plane.BROKER
                 || descriptor.authorization().audience() == Authorization.Audience.ANYBODY

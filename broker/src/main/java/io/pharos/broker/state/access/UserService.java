@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated users of a broker, and the requests about them. Thread-safe. */
-public final class UserService {
+final class UserService {
     private final AccessControl access;
     private final RequiredProtection protection;
     private final UserChanges changes;
@@ -24,7 +24,7 @@ public final class UserService {
     private final UserQueries queries;
     private final UserFields fields;
 
-    public UserService(AccessControl access, AccessSetup setup, StateLog state, MemoryBudget memory, Clock clock) {
+    UserService(AccessControl access, AccessSetup setup, StateLog state, MemoryBudget memory, Clock clock) {
         this.access = access;
         protection = new RequiredProtection(access);
         UserTable table = access.accounts.table();
@@ -42,26 +42,26 @@ public final class UserService {
                 clock);
     }
 
-    public UserFields fields() {
+    UserFields fields() {
         return fields;
     }
 
-    public StateComponent component() {
+    StateComponent component() {
         return access.accounts.table();
     }
 
     /** {@code admin} may block. */
-    public void enter(RequestTable.Builder table, Executor admin) {
+    void enter(RequestTable.Builder table, Executor admin) {
         handlers.enter(table, admin);
         queries.enter(table, admin);
     }
 
-    public RequiredProtection protection() {
+    RequiredProtection protection() {
         return protection;
     }
 
     /** Whether the store lacks a user or the protection of the configuration, or has a user with the other key or one to drop. */
-    public boolean hasUnstoredConfiguration() {
+    boolean hasUnstoredConfiguration() {
         return protection.toRecord() != null
                 || !changes.copiesOfServerCredentials().isEmpty()
                 || access.accounts.unstored().findAny().isPresent()
@@ -72,7 +72,7 @@ public final class UserService {
      * Why this broker must not serve as a master; null if it may. A new configured user is the way back from a lost key, so
      * that lifts it.
      */
-    public @Nullable String problem() {
+    @Nullable String problem() {
         String weaker = protection.problem();
         if (weaker != null) {
             return weaker;
@@ -91,7 +91,7 @@ public final class UserService {
     }
 
     /** Tries to store what {@link #hasUnstoredConfiguration} has found. Blocks. */
-    public void storeConfigured() {
+    void storeConfigured() {
         Protection next = protection.toRecord();
         if (next != null) {
             changes.protect(next);
@@ -100,7 +100,7 @@ public final class UserService {
     }
 
     /** Fails the startup if the key file was forgotten. Another key does not, so that a lost one can be replaced. */
-    public void requireKeyFile() throws IOException {
+    void requireKeyFile() throws IOException {
         if (access.accounts.keyFile() == null && access.accounts.table().unreadable() > 0) {
             throw new IOException("the users' secrets in this store are encrypted; set userKeyFile to the file that the"
                     + " group's other replicas have");
@@ -108,7 +108,7 @@ public final class UserService {
     }
 
     /** The users that cannot sign as themselves, because an account in a file has their name. */
-    public List<String> hiddenUsers() {
+    List<String> hiddenUsers() {
         return access.accounts
                 .users()
                 .map(row -> row.user().name())
@@ -117,7 +117,7 @@ public final class UserService {
                 .toList();
     }
 
-    public Map<String, String> runtimeInfo() {
+    Map<String, String> runtimeInfo() {
         String mode = !access.isEnabled()
                 ? "off"
                 : access.isReportOnly()
@@ -132,7 +132,7 @@ public final class UserService {
                 Long.toString(access.accounts.table().unreadable()));
     }
 
-    public void show(ServerMetrics metrics) {
+    void show(ServerMetrics metrics) {
         access.denials.show(metrics);
         metrics.gauge(
                 "pharos_users",

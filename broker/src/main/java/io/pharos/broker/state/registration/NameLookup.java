@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** Resolves a host name to its current addresses. */
 @FunctionalInterface
-public interface NameLookup {
+interface NameLookup {
 
     /**
      * Resolves a name without blocking.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Handles requests from name servers and the closing of their connections. It is created before the client whose
  * connections it listens to; the registrar attaches itself later. Thread-safe.
  */
-public final class NameServerCalls implements ConnectionListener {
+final class NameServerCalls implements ConnectionListener {
     private volatile @Nullable Consumer<Connection> registrar;
 
     /**
@@ -23,7 +23,7 @@ public final class NameServerCalls implements ConnectionListener {
      *
      * @param table the request table of the client that opens those connections
      */
-    public RequestTable.Builder enterInto(RequestTable.Builder table) {
+    RequestTable.Builder enterInto(RequestTable.Builder table) {
         // Any response proves liveness. This one also shows that the broker understood the probe.
         return enterIntoServer(table).onEventLoop(Probe.SPEC, Handler.answering((request, exchange) -> Reply.OK));
     }
@@ -34,7 +34,7 @@ public final class NameServerCalls implements ConnectionListener {
      *
      * @param table the request table of the broker's server
      */
-    public RequestTable.Builder enterIntoServer(RequestTable.Builder table) {
+    RequestTable.Builder enterIntoServer(RequestTable.Builder table) {
         return table.onEventLoop(NotifyMinBrokerIdChange.SPEC, Handler.answering((request, exchange) -> Reply.OK));
     }
 

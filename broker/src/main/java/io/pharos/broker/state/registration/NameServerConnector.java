@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Makes connections to name servers; see {@link io.pharos.remoting.RemotingClient#connect}. */
 @FunctionalInterface
-public interface NameServerConnector {
+interface NameServerConnector {
 
     /** Connects to {@code host:port}, resolving the name again each time. Fails with {@link java.io.IOException}. */
     CompletableFuture<Connection> connect(String address);

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * thread, which should be a dedicated loop that outlives the registrar. Changes are collected briefly, so that a burst
  * causes one registration. A change during a registration is sent after it, so a name server never has two in flight.
  */
-public final class Registrar {
+final class Registrar {
     private static final Logger LOG = LoggerFactory.getLogger(Registrar.class);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(10);
     private static final int LOG_LINES = 20;
@@ -99,7 +99,7 @@ public final class Registrar {
      *     broker:queues;broker:queues} by topic; called on the scheduler's thread, must not block
      * @param calls the handlers of the client that opens the connections
      */
-    public Registrar(
+    Registrar(
             BrokerIdentity self,
             RegistrarSettings settings,
             Supplier<BrokerState> state,
@@ -132,7 +132,7 @@ public final class Registrar {
      * @param scheduler a dedicated event loop
      * @param random adds jitter to retries
      */
-    public record Tools(
+    record Tools(
             NameServerConnector connector,
             NameLookup lookup,
             Clock clock,
@@ -144,7 +144,7 @@ public final class Registrar {
      *
      * @param nameServers {@code host:port} of each; may be empty
      */
-    public void start(Collection<String> nameServers) {
+    void start(Collection<String> nameServers) {
         nameServers(nameServers);
         scheduler.every(settings.lookup(), () -> links.values().forEach(NameServerLink::lookUp));
     }
@@ -155,7 +155,7 @@ public final class Registrar {
      *
      * @param names {@code host:port} of each; looked up again every {@link RegistrarSettings#lookup}
      */
-    public void startBehind(Collection<String> names) {
+    void startBehind(Collection<String> names) {
         List<String> wanted = List.copyOf(names);
         dnsNames = wanted;
         CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
@@ -180,7 +180,7 @@ public final class Registrar {
     }
 
     /** Sets the broker's addresses in other networks, as {@code advertisedAddresses} lists them. Call it before the start. */
-    public void advertise(String addresses) {
+    void advertise(String addresses) {
         networks = addresses;
     }
 
@@ -189,7 +189,7 @@ public final class Registrar {
      *
      * @param onReplaced runs whenever a name server says that the group had another store before; must not block
      */
-    public void identifyStore(String id, Runnable onReplaced) {
+    void identifyStore(String id, Runnable onReplaced) {
         describeStore(StoreClaim.of(id)::toExt, (response, brokerId) -> {
             if (response.ext().get(StoreId.REPLACES) != null) {
                 onReplaced.run();
@@ -202,7 +202,7 @@ public final class Registrar {
      *
      * @param responses receives the response to each registration, also a refusal, with the registered broker id; must not block
      */
-    public void describeStore(Supplier<ExtFields> description, ObjLongConsumer<Command> responses) {
+    void describeStore(Supplier<ExtFields> description, ObjLongConsumer<Command> responses) {
         fields = description;
         onResponse = responses;
     }
@@ -214,7 +214,7 @@ public final class Registrar {
      * @param period between two full registrations
      * @param timeout for the response to a registration
      */
-    public synchronized void configure(BrokerIdentity self, @Nullable String zone, Duration period, Duration timeout) {
+    synchronized void configure(BrokerIdentity self, @Nullable String zone, Duration period, Duration timeout) {
         RegistrationProfile next = new RegistrationProfile(
                 self,
                 zone,
@@ -235,7 +235,7 @@ public final class Registrar {
      * @param haAddress null for none
      * @param responses receives what name servers say about the master; must not block
      */
-    public synchronized void role(
+    synchronized void role(
             long brokerId, @Nullable String haAddress, Consumer<RegisterBroker.Answer> responses) {
         profile = new RegistrationProfile(
                 profile.self(), profile.zone(), profile.settings(), brokerId, haAddress, responses);
@@ -243,7 +243,7 @@ public final class Registrar {
     }
 
     /** Registers in full without the pause that follows a rejection, because a new role may have removed its cause. */
-    public void registerNow() {
+    void registerNow() {
         changed();
         later(() -> {
             flush();
@@ -252,7 +252,7 @@ public final class Registrar {
     }
 
     /** Replaces the list of name servers: unregisters from the removed ones and registers with the new ones. */
-    public void nameServers(Collection<String> addresses) {
+    void nameServers(Collection<String> addresses) {
         Set<String> wanted = new LinkedHashSet<>(addresses);
         later(() -> {
             if (isUnregistering()) {
@@ -279,12 +279,12 @@ public final class Registrar {
     }
 
     /** Reports a change that affects all topics, such as the broker's permission. */
-    public void changed() {
+    void changed() {
         changed(PendingTopics.ALL);
     }
 
     /** Reports that a topic was created, changed or deleted. */
-    public void changed(String topic) {
+    void changed(String topic) {
         changed(PendingTopics.topic(topic));
     }
 
@@ -304,7 +304,7 @@ public final class Registrar {
      * @param timeout how long to wait for the name servers
      * @return completes, never exceptionally, when every reachable name server has the changes
      */
-    public CompletableFuture<@Nullable Void> announced(Duration timeout) {
+    CompletableFuture<@Nullable Void> announced(Duration timeout) {
         CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
         later(() -> {
             flush();
@@ -322,7 +322,7 @@ public final class Registrar {
     }
 
     /** The registration status of each name server, in the order of the list. */
-    public List<NameServerStatus> status() {
+    List<NameServerStatus> status() {
         Map<String, NameServerLink> now = links;
         return now.isEmpty()
                 ? dnsNames.stream().map(NameServerStatus::unknown).toList()
@@ -330,7 +330,7 @@ public final class Registrar {
     }
 
     /** The usage of the fullest name server once it has all of the broker's topics. Not part of the public API. */
-    public RouteUsage routeUsage(int ownTopics) {
+    RouteUsage routeUsage(int ownTopics) {
         return links.values().stream()
                 .map(link -> link.usageWith(ownTopics))
                 .filter(RouteUsage::isKnown)
@@ -344,7 +344,7 @@ public final class Registrar {
      * @param timeout how long to wait for a name server's confirmation
      * @return which name servers confirmed; completes within the timeout, never exceptionally
      */
-    public CompletableFuture<Farewell> unregister(Duration timeout) {
+    CompletableFuture<Farewell> unregister(Duration timeout) {
         CompletableFuture<Farewell> result = new CompletableFuture<>();
         synchronized (lock) {
             unregistering = true;
