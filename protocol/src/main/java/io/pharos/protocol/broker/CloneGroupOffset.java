@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,17 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param offline whether to include topics that the online members of the source group do not subscribe to
  */
 public record CloneGroupOffset(
-        String srcGroup, String destGroup, @Nullable String topic, boolean offline) implements Request {
+        String srcGroup, String destGroup, @Nullable String topic, boolean offline) implements HeaderRequest {
     public static final RequestSpec<CloneGroupOffset> SPEC =
             HeaderMapper.spec(314, "CLONE_GROUP_OFFSET", CloneGroupOffset.class);
-
-    @Override
-    public RequestSpec<CloneGroupOffset> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -25,19 +26,9 @@ import org.jspecify.annotations.Nullable;
 public record CollectConsumerStatus(
         String topic,
         String group,
-        @Field("clientAddr") @Nullable String clientId) implements Request {
+        @Field("clientAddr") @Nullable String clientId) implements HeaderRequest {
     public static final RequestSpec<CollectConsumerStatus> SPEC =
             HeaderMapper.spec(223, "INVOKE_BROKER_TO_GET_CONSUMER_STATUS", CollectConsumerStatus.class);
-
-    @Override
-    public RequestSpec<CollectConsumerStatus> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /** A broker fills the first table, and a client the second. */
     private record Body(

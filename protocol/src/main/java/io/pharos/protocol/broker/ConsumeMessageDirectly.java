@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +34,7 @@ public record ConsumeMessageDirectly(
         @Nullable Integer topicSysFlag,
         @Nullable Integer groupSysFlag,
         ByteBuffer body)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<ConsumeMessageDirectly> SPEC =
             HeaderMapper.spec(309, "CONSUME_MESSAGE_DIRECTLY", ConsumeMessageDirectly.class);
-
-    @Override
-    public RequestSpec<ConsumeMessageDirectly> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

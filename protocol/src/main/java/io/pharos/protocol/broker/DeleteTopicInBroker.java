@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * DELETE_TOPIC_IN_BROKER (215): deletes a topic and its data.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param topic not blank
  */
-public record DeleteTopicInBroker(String topic) implements Request {
+public record DeleteTopicInBroker(String topic) implements HeaderRequest {
     public static final RequestSpec<DeleteTopicInBroker> SPEC =
             HeaderMapper.spec(215, "DELETE_TOPIC_IN_BROKER", DeleteTopicInBroker.class);
-
-    @Override
-    public RequestSpec<DeleteTopicInBroker> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

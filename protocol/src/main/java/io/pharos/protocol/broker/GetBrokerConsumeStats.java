@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_BROKER_CONSUME_STATS (317): the consumer progress of all groups.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param isOrder whether to include only ordered topics
  */
-public record GetBrokerConsumeStats(boolean isOrder) implements Request {
+public record GetBrokerConsumeStats(boolean isOrder) implements HeaderRequest {
     public static final RequestSpec<GetBrokerConsumeStats> SPEC =
             HeaderMapper.spec(317, "GET_BROKER_CONSUME_STATS", GetBrokerConsumeStats.class);
-
-    @Override
-    public RequestSpec<GetBrokerConsumeStats> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

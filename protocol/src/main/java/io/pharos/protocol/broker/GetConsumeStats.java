@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,17 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record GetConsumeStats(
         String consumerGroup,
         @Nullable String topic,
-        @Nullable String topicList) implements Request {
+        @Nullable String topicList) implements HeaderRequest {
     public static final RequestSpec<GetConsumeStats> SPEC =
             HeaderMapper.spec(208, "GET_CONSUME_STATS", GetConsumeStats.class);
-
-    @Override
-    public RequestSpec<GetConsumeStats> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

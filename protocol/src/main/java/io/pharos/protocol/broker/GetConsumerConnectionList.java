@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_CONSUMER_CONNECTION_LIST (203): the connected members of a consumer group.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param consumerGroup not blank
  */
-public record GetConsumerConnectionList(String consumerGroup) implements Request {
+public record GetConsumerConnectionList(String consumerGroup) implements HeaderRequest {
     public static final RequestSpec<GetConsumerConnectionList> SPEC =
             HeaderMapper.spec(203, "GET_CONSUMER_CONNECTION_LIST", GetConsumerConnectionList.class);
-
-    @Override
-    public RequestSpec<GetConsumerConnectionList> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GetConsumerListByGroup(
         String consumerGroup,
-        @Field("pharosTopic") @Nullable String topic) implements Request {
+        @Field("pharosTopic") @Nullable String topic) implements HeaderRequest {
     /** A header of the response that says how the members' subscriptions differ; {@link #NO_DIFFERENCE} if they agree. */
     public static final String DIFFERENCE = "pharosDifference";
 
@@ -33,16 +34,6 @@ public record GetConsumerListByGroup(
     /** Requests all members. */
     public GetConsumerListByGroup(String consumerGroup) {
         this(consumerGroup, null);
-    }
-
-    @Override
-    public RequestSpec<GetConsumerListByGroup> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.Map;
 public record GetConsumerRunningInfo(
         String consumerGroup,
         String clientId,
-        @Field("jstackEnable") boolean stacks) implements Request {
+        @Field("jstackEnable") boolean stacks) implements HeaderRequest {
     public static final RequestSpec<GetConsumerRunningInfo> SPEC =
             HeaderMapper.spec(307, "GET_CONSUMER_RUNNING_INFO", GetConsumerRunningInfo.class);
 
@@ -40,15 +41,5 @@ public record GetConsumerRunningInfo(
     /** Reads the consumer's subscriptions from a response body. */
     public static List<Subscription> decodeSubscriptions(ByteBuffer body) {
         return ApacheJson.decodeWithQueueKeys("consumer running info", body, Body.class).subscriptionSet;
-    }
-
-    @Override
-    public RequestSpec<GetConsumerRunningInfo> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
     }
 }

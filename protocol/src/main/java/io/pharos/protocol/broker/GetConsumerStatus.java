@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_CONSUMER_STATUS_FROM_CLIENT (221), sent by the broker: a client's offsets in a topic.
@@ -15,7 +16,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param topic not blank
  * @param group not blank
  */
-public record GetConsumerStatus(String topic, String group) implements Request {
+public record GetConsumerStatus(String topic, String group) implements HeaderRequest {
     public static final RequestSpec<GetConsumerStatus> SPEC =
             HeaderMapper.spec(221, "GET_CONSUMER_STATUS_FROM_CLIENT", GetConsumerStatus.class);
 
@@ -26,14 +27,4 @@ public record GetConsumerStatus(String topic, String group) implements Request {
      */
     @Deprecated
     public static final GetConsumerStatus SIGN_OF_LIFE = new GetConsumerStatus("-", "-");
-
-    @Override
-    public RequestSpec<GetConsumerStatus> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

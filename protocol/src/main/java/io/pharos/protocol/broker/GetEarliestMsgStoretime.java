@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_EARLIEST_MSG_STORETIME (32): the store time of the oldest message in a queue.
@@ -15,34 +17,19 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param queueId 0 or more
  */
 public record GetEarliestMsgStoretime(
-        String topic, @Field(min = 0) int queueId) implements Request {
+        String topic, @Field(min = 0) int queueId) implements HeaderRequest {
     public static final RequestSpec<GetEarliestMsgStoretime> SPEC =
             HeaderMapper.spec(32, "GET_EARLIEST_MSG_STORETIME", GetEarliestMsgStoretime.class);
-
-    @Override
-    public RequestSpec<GetEarliestMsgStoretime> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Fields of the response.
      *
      * @param timestamp wall-clock milliseconds; -1 when the queue has no message
      */
-    public record Answer(long timestamp) {
+    public record Answer(long timestamp) implements HeaderFields {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("GET_EARLIEST_MSG_STORETIME response", ext, Answer.class);
-        }
-
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

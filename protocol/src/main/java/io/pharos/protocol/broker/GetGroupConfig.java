@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_SUBSCRIPTIONGROUP_CONFIG (352): the settings of a subscription group.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param group not blank
  */
-public record GetGroupConfig(String group) implements Request {
+public record GetGroupConfig(String group) implements HeaderRequest {
     public static final RequestSpec<GetGroupConfig> SPEC =
             HeaderMapper.spec(352, "GET_SUBSCRIPTIONGROUP_CONFIG", GetGroupConfig.class);
-
-    @Override
-    public RequestSpec<GetGroupConfig> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_MAX_OFFSET (30): the offset that the next message of a queue will have.
@@ -19,33 +21,18 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
 public record GetMaxOffset(
         String topic,
         @Field(min = 0) int queueId,
-        @Field(orElse = "true") boolean committed) implements Request {
+        @Field(orElse = "true") boolean committed) implements HeaderRequest {
     public static final RequestSpec<GetMaxOffset> SPEC = HeaderMapper.spec(30, "GET_MAX_OFFSET", GetMaxOffset.class);
-
-    @Override
-    public RequestSpec<GetMaxOffset> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Fields of the response.
      *
      * @param offset of the next message to be stored; 0 or more
      */
-    public record Answer(long offset) {
+    public record Answer(long offset) implements HeaderFields {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("GET_MAX_OFFSET response", ext, Answer.class);
-        }
-
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -16,19 +17,9 @@ import java.util.List;
  *
  * @param producerGroup not blank
  */
-public record GetProducerConnectionList(String producerGroup) implements Request {
+public record GetProducerConnectionList(String producerGroup) implements HeaderRequest {
     public static final RequestSpec<GetProducerConnectionList> SPEC =
             HeaderMapper.spec(204, "GET_PRODUCER_CONNECTION_LIST", GetProducerConnectionList.class);
-
-    @Override
-    public RequestSpec<GetProducerConnectionList> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Body of the response. Source: Apache RocketMQ's {@code ProducerConnection}; {@code findings} is an addition that

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic not blank
  * @param lo whether to include the queues of a static topic; null if absent
  */
-public record GetTopicConfig(String topic, @Nullable Boolean lo) implements Request {
+public record GetTopicConfig(String topic, @Nullable Boolean lo) implements HeaderRequest {
     public static final RequestSpec<GetTopicConfig> SPEC =
             HeaderMapper.spec(351, "GET_TOPIC_CONFIG", GetTopicConfig.class);
-
-    @Override
-    public RequestSpec<GetTopicConfig> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

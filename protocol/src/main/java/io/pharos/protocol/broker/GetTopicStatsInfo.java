@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_TOPIC_STATS_INFO (202): the minimum and maximum offsets of a topic's queues.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param topic not blank
  */
-public record GetTopicStatsInfo(String topic) implements Request {
+public record GetTopicStatsInfo(String topic) implements HeaderRequest {
     public static final RequestSpec<GetTopicStatsInfo> SPEC =
             HeaderMapper.spec(202, "GET_TOPIC_STATS_INFO", GetTopicStatsInfo.class);
-
-    @Override
-    public RequestSpec<GetTopicStatsInfo> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

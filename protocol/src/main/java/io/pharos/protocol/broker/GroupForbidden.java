@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,19 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param readable the new value; null to leave it unchanged
  */
 public record GroupForbidden(
-        String group, String topic, @Nullable Boolean readable) implements Request {
+        String group, String topic, @Nullable Boolean readable) implements HeaderRequest {
     public static final RequestSpec<GroupForbidden> SPEC =
             HeaderMapper.spec(353, "UPDATE_AND_GET_GROUP_FORBIDDEN", GroupForbidden.class);
-
-    @Override
-    public RequestSpec<GroupForbidden> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /** Body of the response. Source: Apache RocketMQ's {@code GroupForbidden}. */
     public record Answer(String group, String topic, boolean readable) {

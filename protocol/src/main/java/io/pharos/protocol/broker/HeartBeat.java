@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
 import java.nio.ByteBuffer;
 
 /**
@@ -38,11 +39,7 @@ public record HeartBeat(ByteBuffer body) implements Request {
      */
     public record Answer(
             @Field("IS_SUPPORT_HEART_BEAT_V2") boolean supportsSecondVersion,
-            @Field("IS_SUB_CHANGE") boolean subscriptionsChanged) {
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
-        }
+            @Field("IS_SUB_CHANGE") boolean subscriptionsChanged) implements HeaderFields {
 
         /** Decodes the response header. */
         public static Answer from(Command response) {

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,17 +30,7 @@ public record InvokeBrokerToResetOffset(
         @Nullable Long offset,
         long timestamp,
         boolean isForce)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<InvokeBrokerToResetOffset> SPEC =
             HeaderMapper.spec(222, "INVOKE_BROKER_TO_RESET_OFFSET", InvokeBrokerToResetOffset.class);
-
-    @Override
-    public RequestSpec<InvokeBrokerToResetOffset> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

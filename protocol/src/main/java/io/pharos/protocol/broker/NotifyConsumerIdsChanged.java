@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * NOTIFY_CONSUMER_IDS_CHANGED (40), one-way, from the broker: a member joined or left one of the client's groups, so
@@ -11,17 +12,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param consumerGroup not blank
  */
-public record NotifyConsumerIdsChanged(String consumerGroup) implements Request {
+public record NotifyConsumerIdsChanged(String consumerGroup) implements HeaderRequest {
     public static final RequestSpec<NotifyConsumerIdsChanged> SPEC =
             HeaderMapper.spec(40, "NOTIFY_CONSUMER_IDS_CHANGED", NotifyConsumerIdsChanged.class);
-
-    @Override
-    public RequestSpec<NotifyConsumerIdsChanged> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

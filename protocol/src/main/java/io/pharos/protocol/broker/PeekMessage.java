@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * PEEK_MESSAGE (200052): reads the messages that a pop would deliver next, and changes nothing.
@@ -19,16 +20,6 @@ public record PeekMessage(
         String topic,
         int queueId,
         @Field(value = "maxMsgNums", min = 1) int maxMessages)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<PeekMessage> SPEC = HeaderMapper.spec(200_052, "PEEK_MESSAGE", PeekMessage.class);
-
-    @Override
-    public RequestSpec<PeekMessage> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ public record PopNotification(
 
         @Field(maxLength = PopMessage.MAX_ATTEMPT_ID_CHARS) @Nullable
         String attemptId)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<PopNotification> SPEC =
             HeaderMapper.spec(200_054, "NOTIFICATION", PopNotification.class);
 
@@ -34,15 +35,5 @@ public record PopNotification(
                 .put("hasMsg", hasMessages)
                 .put("pollingFull", pollingFull)
                 .build();
-    }
-
-    @Override
-    public RequestSpec<PopNotification> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
     }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,19 +26,9 @@ public record QueryConsumeQueue(
         @Field(min = 0) int queueId,
         long index,
         int count,
-        @Nullable String consumerGroup) implements Request {
+        @Nullable String consumerGroup) implements HeaderRequest {
     public static final RequestSpec<QueryConsumeQueue> SPEC =
             HeaderMapper.spec(321, "QUERY_CONSUME_QUEUE", QueryConsumeQueue.class);
-
-    @Override
-    public RequestSpec<QueryConsumeQueue> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Body of the response. Immutable. Source: Apache RocketMQ's {@code QueryConsumeQueueResponseBody}.

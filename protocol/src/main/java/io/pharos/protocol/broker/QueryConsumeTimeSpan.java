@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * QUERY_CONSUME_TIME_SPAN (303): the time range of a topic's messages, and the delay of a group.
@@ -14,17 +15,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param topic not blank
  * @param group not blank
  */
-public record QueryConsumeTimeSpan(String topic, String group) implements Request {
+public record QueryConsumeTimeSpan(String topic, String group) implements HeaderRequest {
     public static final RequestSpec<QueryConsumeTimeSpan> SPEC =
             HeaderMapper.spec(303, "QUERY_CONSUME_TIME_SPAN", QueryConsumeTimeSpan.class);
-
-    @Override
-    public RequestSpec<QueryConsumeTimeSpan> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,37 +25,22 @@ public record QueryConsumerOffset(
         String consumerGroup,
         String topic,
         @Field(min = 0) int queueId,
-        @Nullable Boolean setZeroIfNotFound) implements Request {
+        @Nullable Boolean setZeroIfNotFound) implements HeaderRequest {
     public static final RequestSpec<QueryConsumerOffset> SPEC =
             HeaderMapper.spec(14, "QUERY_CONSUMER_OFFSET", QueryConsumerOffset.class);
 
     /** A field of a Pharos broker's response 22: the queue's first message that is newer than the group's first subscription. */
     public static final String ADDED_QUEUE_OFFSET = "pharosAddedQueueOffset";
 
-    @Override
-    public RequestSpec<QueryConsumerOffset> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
-
     /**
      * Fields of the response.
      *
      * @param offset of the next message to consume
      */
-    public record Answer(long offset) {
+    public record Answer(long offset) implements HeaderFields {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("QUERY_CONSUMER_OFFSET response", ext, Answer.class);
-        }
-
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,17 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic not blank
  */
 public record QueryCorrectionOffset(@Nullable String filterGroups, String compareGroup, String topic)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<QueryCorrectionOffset> SPEC =
             HeaderMapper.spec(308, "QUERY_CORRECTION_OFFSET", QueryCorrectionOffset.class);
-
-    @Override
-    public RequestSpec<QueryCorrectionOffset> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

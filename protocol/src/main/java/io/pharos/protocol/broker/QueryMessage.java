@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,21 +35,11 @@ public record QueryMessage(
 
         @Field(value = "_UNIQUE_KEY_QUERY", omitEmpty = true)
         boolean unique)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<QueryMessage> SPEC = HeaderMapper.spec(12, "QUERY_MESSAGE", QueryMessage.class);
 
     /** Index type of tags. */
     public static final String TAG = "T";
-
-    @Override
-    public RequestSpec<QueryMessage> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Fields of the response.
@@ -56,15 +48,10 @@ public record QueryMessage(
      *     for none
      * @param indexLastUpdatePhyoffset the commit log offset of that message; 0 for none
      */
-    public record Answer(long indexLastUpdateTimestamp, long indexLastUpdatePhyoffset) {
+    public record Answer(long indexLastUpdateTimestamp, long indexLastUpdatePhyoffset) implements HeaderFields {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("QUERY_MESSAGE response", ext, Answer.class);
-        }
-
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

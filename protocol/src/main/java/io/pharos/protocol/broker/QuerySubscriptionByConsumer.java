@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,19 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param topic null if absent
  */
 public record QuerySubscriptionByConsumer(
-        String group, @Nullable String topic) implements Request {
+        String group, @Nullable String topic) implements HeaderRequest {
     public static final RequestSpec<QuerySubscriptionByConsumer> SPEC =
             HeaderMapper.spec(345, "QUERY_SUBSCRIPTION_BY_CONSUMER", QuerySubscriptionByConsumer.class);
-
-    @Override
-    public RequestSpec<QuerySubscriptionByConsumer> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Body of the response. Source: Apache RocketMQ's {@code QuerySubscriptionResponseBody}.

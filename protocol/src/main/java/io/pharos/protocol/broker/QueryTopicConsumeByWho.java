@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -19,19 +20,9 @@ import java.util.TreeSet;
  *
  * @param topic not blank
  */
-public record QueryTopicConsumeByWho(String topic) implements Request {
+public record QueryTopicConsumeByWho(String topic) implements HeaderRequest {
     public static final RequestSpec<QueryTopicConsumeByWho> SPEC =
             HeaderMapper.spec(300, "QUERY_TOPIC_CONSUME_BY_WHO", QueryTopicConsumeByWho.class);
-
-    @Override
-    public RequestSpec<QueryTopicConsumeByWho> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Body of the response. Source: Apache RocketMQ's {@code GroupList}.

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * QUERY_TOPICS_BY_CONSUMER (343): the topics in which a group has offsets.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param group not blank
  */
-public record QueryTopicsByConsumer(String group) implements Request {
+public record QueryTopicsByConsumer(String group) implements HeaderRequest {
     public static final RequestSpec<QueryTopicsByConsumer> SPEC =
             HeaderMapper.spec(343, "QUERY_TOPICS_BY_CONSUMER", QueryTopicsByConsumer.class);
-
-    @Override
-    public RequestSpec<QueryTopicsByConsumer> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

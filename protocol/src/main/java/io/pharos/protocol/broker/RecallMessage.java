@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.message.RecallHandle;
 
 /**
@@ -20,16 +21,6 @@ import io.pharos.protocol.message.RecallHandle;
 public record RecallMessage(
         @Field(orElse = "") String producerGroup,
         String topic,
-        @Field("recallHandle") String handle) implements Request {
+        @Field("recallHandle") String handle) implements HeaderRequest {
     public static final RequestSpec<RecallMessage> SPEC = HeaderMapper.spec(370, "RECALL_MESSAGE", RecallMessage.class);
-
-    @Override
-    public RequestSpec<RecallMessage> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * RESUME_CHECK_HALF_MESSAGE (323): reopens a transaction that the broker has discarded.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param messageId the broker's id of a message in {@code TRANS_CHECK_MAX_TIME_TOPIC}
  */
-public record ResumeCheckHalfMessage(@Field("msgId") String messageId) implements Request {
+public record ResumeCheckHalfMessage(@Field("msgId") String messageId) implements HeaderRequest {
     public static final RequestSpec<ResumeCheckHalfMessage> SPEC =
             HeaderMapper.spec(323, "RESUME_CHECK_HALF_MESSAGE", ResumeCheckHalfMessage.class);
-
-    @Override
-    public RequestSpec<ResumeCheckHalfMessage> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,15 +62,10 @@ public record SearchOffsetByTimestamp(
      *
      * @param offset between the queue's minimum and maximum offsets
      */
-    public record Answer(long offset) {
+    public record Answer(long offset) implements HeaderFields {
         /** Decodes the response header. Throws if a field is missing. */
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("SEARCH_OFFSET_BY_TIMESTAMP response", ext, Answer.class);
-        }
-
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

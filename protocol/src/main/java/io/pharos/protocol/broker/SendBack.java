@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +31,6 @@ public record SendBack(
         @Nullable String originTopic,
         boolean unitMode,
         @Nullable Integer maxReconsumeTimes)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<SendBack> SPEC = HeaderMapper.spec(36, "CONSUMER_SEND_MSG_BACK", SendBack.class);
-
-    @Override
-    public RequestSpec<SendBack> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,17 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record UnregisterClient(
         @Field("clientID") String clientId,
         @Nullable String producerGroup,
-        @Nullable String consumerGroup) implements Request {
+        @Nullable String consumerGroup) implements HeaderRequest {
     public static final RequestSpec<UnregisterClient> SPEC =
             HeaderMapper.spec(35, "UNREGISTER_CLIENT", UnregisterClient.class);
-
-    @Override
-    public RequestSpec<UnregisterClient> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * UPDATE_CONSUMER_OFFSET (15): commits the consumer offset of a group in a queue. Usually one-way.
@@ -19,17 +20,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param commitOffset of the next message to consume; validated by the handler, which uses a specific response code
  */
 public record UpdateConsumerOffset(
-        String consumerGroup, String topic, @Field(min = 0) int queueId, long commitOffset) implements Request {
+        String consumerGroup, String topic, @Field(min = 0) int queueId, long commitOffset) implements HeaderRequest {
     public static final RequestSpec<UpdateConsumerOffset> SPEC =
             HeaderMapper.spec(15, "UPDATE_CONSUMER_OFFSET", UpdateConsumerOffset.class);
-
-    @Override
-    public RequestSpec<UpdateConsumerOffset> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * VIEW_BROKER_STATS_DATA (315): the statistics of one counter for the last minute, hour and day.
@@ -14,17 +15,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param statsName the counter, such as {@code TOPIC_PUT_NUMS}; not blank
  * @param statsKey the counted object, such as a topic; not blank
  */
-public record ViewBrokerStatsData(String statsName, String statsKey) implements Request {
+public record ViewBrokerStatsData(String statsName, String statsKey) implements HeaderRequest {
     public static final RequestSpec<ViewBrokerStatsData> SPEC =
             HeaderMapper.spec(315, "VIEW_BROKER_STATS_DATA", ViewBrokerStatsData.class);
-
-    @Override
-    public RequestSpec<ViewBrokerStatsData> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic of the message as the sender knows it; null from clients of 4.x, which do not send it
  * @param offset in the commit log
  */
-public record ViewMessageById(@Nullable String topic, long offset) implements Request {
+public record ViewMessageById(@Nullable String topic, long offset) implements HeaderRequest {
     public static final RequestSpec<ViewMessageById> SPEC =
             HeaderMapper.spec(33, "VIEW_MESSAGE_BY_ID", ViewMessageById.class);
-
-    @Override
-    public RequestSpec<ViewMessageById> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

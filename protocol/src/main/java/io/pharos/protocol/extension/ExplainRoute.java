@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,16 +20,6 @@ import org.jspecify.annotations.Nullable;
 public record ExplainRoute(
         String topic,
         @Nullable String clientAddress,
-        @Nullable String zone) implements Request {
+        @Nullable String zone) implements HeaderRequest {
     public static final RequestSpec<ExplainRoute> SPEC = HeaderMapper.spec(31_020, "EXPLAIN_ROUTE", ExplainRoute.class);
-
-    @Override
-    public RequestSpec<ExplainRoute> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

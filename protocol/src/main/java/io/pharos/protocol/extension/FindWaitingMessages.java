@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * FIND_WAITING_MESSAGES (31132): the delayed, timed and half messages of a topic that have an id or key and still wait.
@@ -15,17 +16,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param isId whether {@code key} is a unique key or an offset id; otherwise it is one of the message's keys
  */
-public record FindWaitingMessages(String topic, String key, boolean isId) implements Request {
+public record FindWaitingMessages(String topic, String key, boolean isId) implements HeaderRequest {
     public static final RequestSpec<FindWaitingMessages> SPEC =
             HeaderMapper.spec(31_132, "FIND_WAITING_MESSAGES", FindWaitingMessages.class);
-
-    @Override
-    public RequestSpec<FindWaitingMessages> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

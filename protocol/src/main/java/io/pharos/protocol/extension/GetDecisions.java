@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,18 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nonce the response must repeat it, which prevents the replay of a signed response; null for none
  */
-public record GetDecisions(@Nullable String nonce) implements Request {
+public record GetDecisions(@Nullable String nonce) implements HeaderRequest {
     public static final RequestSpec<GetDecisions> SPEC = HeaderMapper.spec(31_004, "GET_DECISIONS", GetDecisions.class);
-
-    @Override
-    public RequestSpec<GetDecisions> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Header of the response. It identifies the request, so that a signed request cannot be mistaken for a response.
@@ -50,7 +42,7 @@ public record GetDecisions(@Nullable String nonce) implements Request {
      */
     public record Answer(
             @Field("answers") @Nullable String code,
-            @Nullable String nonce) {
+            @Nullable String nonce) implements HeaderFields {
 
         /** The fields of the response to a request. */
         public static Answer to(GetDecisions request) {
@@ -59,10 +51,6 @@ public record GetDecisions(@Nullable String nonce) implements Request {
 
         public static Answer decode(ExtFields ext) {
             return HeaderMapper.decode(SPEC.name(), ext, Answer.class);
-        }
-
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

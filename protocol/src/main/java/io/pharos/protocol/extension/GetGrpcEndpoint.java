@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.network.Networks;
 
 /**
@@ -12,19 +14,9 @@ import io.pharos.protocol.internal.network.Networks;
  *
  * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ.
  */
-public record GetGrpcEndpoint(String topic) implements Request {
+public record GetGrpcEndpoint(String topic) implements HeaderRequest {
     public static final RequestSpec<GetGrpcEndpoint> SPEC =
             HeaderMapper.spec(31_070, "GET_GRPC_ENDPOINT", GetGrpcEndpoint.class);
-
-    @Override
-    public RequestSpec<GetGrpcEndpoint> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Header of the response.
@@ -39,17 +31,13 @@ public record GetGrpcEndpoint(String topic) implements Request {
             @Field(orElse = "") String messageType,
 
             @Field(value = Networks.ADDRESSES, orElse = "", omitEmpty = true)
-            String networks) {
+            String networks) implements HeaderFields {
         public Answer(String host, int port, String messageType) {
             this(host, port, messageType, "");
         }
 
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("response to GET_GRPC_ENDPOINT", ext, Answer.class);
-        }
-
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +21,6 @@ public record LiftFence(
         @Nullable String cluster,
         @Nullable String brokerName,
         @Nullable String topic,
-        @Nullable String reason) implements Request {
+        @Nullable String reason) implements HeaderRequest {
     public static final RequestSpec<LiftFence> SPEC = HeaderMapper.spec(31_002, "LIFT_FENCE", LiftFence.class);
-
-    @Override
-    public RequestSpec<LiftFence> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record ListTransactions(
         @Nullable String topic,
         @Nullable String producerGroup,
-        @Field(orElse = "0") long from) implements Request {
+        @Field(orElse = "0") long from) implements HeaderRequest {
     public static final RequestSpec<ListTransactions> SPEC =
             HeaderMapper.spec(31_050, "LIST_TRANSACTIONS", ListTransactions.class);
 
@@ -45,16 +46,6 @@ public record ListTransactions(
             long offset,
             @Field("storeTimestamp") long storeMillis,
             int checks) {}
-
-    @Override
-    public RequestSpec<ListTransactions> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /** Encodes a response body. */
     public static byte[] encodePage(List<Transaction> page) {

@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,18 +33,8 @@ public record SetFence(
 
         @Field(value = "expiresAt", min = 0, max = FenceDecision.MAX_MILLIS) @Nullable
         Long expiresAtMillis)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<SetFence> SPEC = HeaderMapper.spec(31_001, "SET_FENCE", SetFence.class);
-
-    @Override
-    public RequestSpec<SetFence> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Fields of the response.
@@ -50,15 +42,10 @@ public record SetFence(
      * @param affected the number of route entries that it currently affects: topics of the broker, or brokers that have
      *     the topic
      */
-    public record Answer(@Field(min = 0) int affected) {
+    public record Answer(@Field(min = 0) int affected) implements HeaderFields {
         /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("SET_FENCE response", ext, Answer.class);
-        }
-
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * SKIP_DELAYED_MESSAGES (31040): tells a read-only broker not to deliver the delayed messages before an offset, because
@@ -16,17 +17,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param offset in the level's queue; an offset that the broker has already passed changes nothing
  */
 public record SkipDelayedMessages(
-        @Field(min = 1) int level, @Field(min = 0) long offset) implements Request {
+        @Field(min = 1) int level, @Field(min = 0) long offset) implements HeaderRequest {
     public static final RequestSpec<SkipDelayedMessages> SPEC =
             HeaderMapper.spec(31_040, "SKIP_DELAYED_MESSAGES", SkipDelayedMessages.class);
-
-    @Override
-    public RequestSpec<SkipDelayedMessages> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * TRACE_MESSAGE (31131): what a broker knows about the messages with an id or key. An extension.
@@ -14,16 +15,6 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param isId whether {@code key} is a unique key or an offset id; otherwise it is one of the message's keys
  */
-public record TraceMessage(String topic, String key, boolean isId) implements Request {
+public record TraceMessage(String topic, String key, boolean isId) implements HeaderRequest {
     public static final RequestSpec<TraceMessage> SPEC = HeaderMapper.spec(31_131, "TRACE_MESSAGE", TraceMessage.class);
-
-    @Override
-    public RequestSpec<TraceMessage> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

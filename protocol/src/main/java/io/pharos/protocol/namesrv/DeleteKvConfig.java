@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * DELETE_KV_CONFIG (102): removes a value of the key-value configuration.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param namespace groups the keys, not blank
  * @param key not blank
  */
-public record DeleteKvConfig(String namespace, String key) implements Request {
+public record DeleteKvConfig(String namespace, String key) implements HeaderRequest {
     public static final RequestSpec<DeleteKvConfig> SPEC =
             HeaderMapper.spec(102, "DELETE_KV_CONFIG", DeleteKvConfig.class);
-
-    @Override
-    public RequestSpec<DeleteKvConfig> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

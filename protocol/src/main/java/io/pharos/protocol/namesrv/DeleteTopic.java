@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,17 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic not blank
  * @param clusterName to remove it from this cluster only; null or empty for all
  */
-public record DeleteTopic(String topic, @Nullable String clusterName) implements Request {
+public record DeleteTopic(String topic, @Nullable String clusterName) implements HeaderRequest {
     public static final RequestSpec<DeleteTopic> SPEC =
             HeaderMapper.spec(216, "DELETE_TOPIC_IN_NAMESRV", DeleteTopic.class);
-
-    @Override
-    public RequestSpec<DeleteTopic> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_BROKER_MEMBER_GROUP (901): returns the members of a broker group.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param clusterName not blank
  * @param brokerName not blank
  */
-public record GetBrokerMemberGroup(String clusterName, String brokerName) implements Request {
+public record GetBrokerMemberGroup(String clusterName, String brokerName) implements HeaderRequest {
     public static final RequestSpec<GetBrokerMemberGroup> SPEC =
             HeaderMapper.spec(901, "GET_BROKER_MEMBER_GROUP", GetBrokerMemberGroup.class);
-
-    @Override
-    public RequestSpec<GetBrokerMemberGroup> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,8 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_KV_CONFIG (101): reads a value of the key-value configuration.
@@ -15,33 +17,18 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  * @param namespace groups the keys, not blank
  * @param key not blank
  */
-public record GetKvConfig(String namespace, String key) implements Request {
+public record GetKvConfig(String namespace, String key) implements HeaderRequest {
     public static final RequestSpec<GetKvConfig> SPEC = HeaderMapper.spec(101, "GET_KV_CONFIG", GetKvConfig.class);
-
-    @Override
-    public RequestSpec<GetKvConfig> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 
     /**
      * Fields of the response.
      *
      * @param value may be empty
      */
-    public record Answer(@Field(mayBeBlank = true) String value) {
+    public record Answer(@Field(mayBeBlank = true) String value) implements HeaderFields {
         /** Decodes the response header. Throws if the value is missing. */
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("GET_KV_CONFIG response", ext, Answer.class);
-        }
-
-        /** Encodes the header fields. */
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

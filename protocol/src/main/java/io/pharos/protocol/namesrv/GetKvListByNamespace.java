@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_KVLIST_BY_NAMESPACE (219): returns all pairs of a namespace.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param namespace not blank
  */
-public record GetKvListByNamespace(String namespace) implements Request {
+public record GetKvListByNamespace(String namespace) implements HeaderRequest {
     public static final RequestSpec<GetKvListByNamespace> SPEC =
             HeaderMapper.spec(219, "GET_KVLIST_BY_NAMESPACE", GetKvListByNamespace.class);
-
-    @Override
-    public RequestSpec<GetKvListByNamespace> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

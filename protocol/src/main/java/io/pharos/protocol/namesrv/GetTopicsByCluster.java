@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * GET_TOPICS_BY_CLUSTER (224): returns the topics of a cluster.
@@ -13,17 +14,7 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
  *
  * @param cluster not blank
  */
-public record GetTopicsByCluster(String cluster) implements Request {
+public record GetTopicsByCluster(String cluster) implements HeaderRequest {
     public static final RequestSpec<GetTopicsByCluster> SPEC =
             HeaderMapper.spec(224, "GET_TOPICS_BY_CLUSTER", GetTopicsByCluster.class);
-
-    @Override
-    public RequestSpec<GetTopicsByCluster> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,17 +24,7 @@ public record NotifyMinBrokerIdChange(
         @Nullable String minBrokerAddr,
         @Nullable String offlineBrokerAddr,
         @Nullable String haBrokerAddr)
-        implements Request {
+        implements HeaderRequest {
     public static final RequestSpec<NotifyMinBrokerIdChange> SPEC =
             HeaderMapper.spec(905, "NOTIFY_MIN_BROKER_ID_CHANGE", NotifyMinBrokerIdChange.class);
-
-    @Override
-    public RequestSpec<NotifyMinBrokerIdChange> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -5,6 +5,7 @@ import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
  * PUT_KV_CONFIG (100): sets a value of the key-value configuration.
@@ -18,19 +19,9 @@ import io.pharos.protocol.internal.mapping.HeaderMapper;
 public record PutKvConfig(
         String namespace,
         String key,
-        @Field(mayBeBlank = true) String value) implements Request {
+        @Field(mayBeBlank = true) String value) implements HeaderRequest {
     public static final RequestSpec<PutKvConfig> SPEC = HeaderMapper.spec(100, "PUT_KV_CONFIG", PutKvConfig.class);
 
     /** Pharos only: a new entry in this namespace stops route queries, until the entry is deleted or the name server restarts. */
     public static final String REMOVED_NAMESPACE = "PHAROS_REMOVED";
-
-    @Override
-    public RequestSpec<PutKvConfig> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderRequest;
 import java.nio.ByteBuffer;
 
 /**
@@ -14,17 +15,7 @@ import java.nio.ByteBuffer;
  * @param topic not blank
  * @param body a route of which only the queues are used; shared, not copied
  */
-public record RegisterTopic(String topic, ByteBuffer body) implements Request {
+public record RegisterTopic(String topic, ByteBuffer body) implements HeaderRequest {
     public static final RequestSpec<RegisterTopic> SPEC =
             HeaderMapper.spec(217, "REGISTER_TOPIC_IN_NAMESRV", RegisterTopic.class);
-
-    @Override
-    public RequestSpec<RegisterTopic> spec() {
-        return SPEC;
-    }
-
-    @Override
-    public ExtFields toExt() {
-        return HeaderMapper.encode(this);
-    }
 }

@@ -6,6 +6,7 @@ import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.DeclaredRequest;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +22,9 @@ public record CheckAccess(
     public static final RequestSpec<CheckAccess> SPEC = new RequestSpec<>(31_103, "CHECK_ACCESS", CheckAccess::decode);
 
     /** {@code reason} names the deciding entry. */
-    public record Answer(boolean allowed, String reason) {
+    public record Answer(boolean allowed, String reason) implements HeaderFields {
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("CHECK_ACCESS", ext, Answer.class);
-        }
-
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 

@@ -4,6 +4,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
+import io.pharos.protocol.internal.mapping.HeaderFields;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +24,9 @@ public record GetControllerMetadata() implements HeaderRequest {
             @Field("controllerLeaderId") @Nullable String leaderId,
             @Field("controllerLeaderAddress") @Nullable String leaderAddress,
             boolean isLeader,
-            @Field(mayBeBlank = true) String peers) {
+            @Field(mayBeBlank = true) String peers) implements HeaderFields {
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("CONTROLLER_GET_METADATA_INFO response", ext, Answer.class);
-        }
-
-        public ExtFields toExt() {
-            return HeaderMapper.encode(this);
         }
     }
 }

@@ -3,9 +3,9 @@ package io.pharos.protocol.internal.mapping;
 import io.pharos.protocol.frame.ExtFields;
 
 /** A request record whose components are its header fields. Its spec comes from {@link HeaderMapper#spec}. */
-public interface HeaderRequest extends DeclaredRequest {
+public interface HeaderRequest extends DeclaredRequest, HeaderFields {
     @Override
     default ExtFields toExt() {
-        return HeaderMapper.encode(this);
+        return HeaderFields.super.toExt();
     }
 }
