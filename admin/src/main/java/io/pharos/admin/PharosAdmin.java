@@ -75,8 +75,8 @@ public final class PharosAdmin implements AutoCloseable {
      */
     public List<BrokerHealth> brokers() {
         AdminSession whole = new AdminSession(session.client().withWholeView(), session.scope());
-        ClusterSnapshot cluster =
-                AdminSession.translate(() -> ClusterSnapshot.read(whole.members().requireResponse(), true));
+        ClusterSnapshot cluster = AdminSession.translate(
+                () -> ClusterSnapshot.read(whole.members().requireResponse(), true));
         session.requireBrokers(
                 cluster.failures().stream().filter(Outcome::isDenial).toList());
         return cluster.members().stream()

@@ -349,7 +349,8 @@ final class BrokerFeatures {
         features.add(new LossesFeature(storage, features.feature(RetentionFeature.class), repairs, context.clock()));
     }
 
-    private void addOperations(State state, Consumers consumers, Pops pops, PromotionRecord promotion) throws IOException {
+    private void addOperations(State state, Consumers consumers, Pops pops, PromotionRecord promotion)
+            throws IOException {
         FrontEndFeature frontEnds = pops.frontEnds;
         features.add(new AdministrationFeature(
                 context,

@@ -162,7 +162,8 @@ class ClientsFeatureTest {
                         connection -> false)
                 .enter(table, Runnable::run);
         GetConsumerConnectionList request = new GetConsumerConnectionList("g");
-        Reply reply = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20))
+        Reply reply = new RequestDispatcher(
+                        table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20))
                 .dispatch(asking, Command.request(request.spec().code(), 1, request.toExt(), request.body()))
                 .toCompletableFuture()
                 .join();

@@ -198,7 +198,8 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
         new SendHandlers(sending, retrying).enter(table, counted, task -> disk.execute(task));
         new ReplyHandlers(sending, requesters::get, clock).enter(table, counted);
         new PullHandlers(pulling).enter(table);
-        dispatcher = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
+        dispatcher =
+                new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     /** A broker's own adapter, with its refusals added to {@link #heard}. */

@@ -17,7 +17,11 @@ final class ControllerMetrics {
                 "Id of the group's master; 0 for none.",
                 BrokerGroupState::masterId);
         perGroup(
-                metrics, state, "pharos_controller_master_epoch", "Grows with each election.", BrokerGroupState::masterEpoch);
+                metrics,
+                state,
+                "pharos_controller_master_epoch",
+                "Grows with each election.",
+                BrokerGroupState::masterEpoch);
         perGroup(
                 metrics,
                 state,
@@ -27,7 +31,11 @@ final class ControllerMetrics {
     }
 
     private static void perGroup(
-            ServerMetrics metrics, ControllerState state, String name, String help, ToLongFunction<BrokerGroupState> value) {
+            ServerMetrics metrics,
+            ControllerState state,
+            String name,
+            String help,
+            ToLongFunction<BrokerGroupState> value) {
         metrics.gauges(
                 name,
                 help,

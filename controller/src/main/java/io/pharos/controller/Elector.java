@@ -223,8 +223,9 @@ public final class Elector {
 
     public List<GetSyncStateData.Group> describe(GetSyncStateData request) {
         requireLeader();
-        List<String> names =
-                request.allGroups() ? store.all().stream().map(BrokerGroupState::name).toList() : request.brokerNames();
+        List<String> names = request.allGroups()
+                ? store.all().stream().map(BrokerGroupState::name).toList()
+                : request.brokerNames();
         long now = clock.monotonicNanos();
         List<GetSyncStateData.Group> described = new ArrayList<>();
         for (String name : new TreeSet<>(names)) {

@@ -56,7 +56,8 @@ final class Transitions {
     }
 
     private static GroupReplica newMember(long id, Identity identity, int featureLevel) {
-        return new GroupReplica(id, identity.token(), identity.address(), identity.incarnation(), false, false, featureLevel);
+        return new GroupReplica(
+                id, identity.token(), identity.address(), identity.incarnation(), false, false, featureLevel);
     }
 
     /** Adds a replica or records its new incarnation. A restart ends a mastership. */
@@ -90,7 +91,8 @@ final class Transitions {
      * Applies the levels of a member's heartbeat; null if they change nothing. The group's level never falls. A
      * controller without feature levels drops them from each group that it changes, and this restores them.
      */
-    static @Nullable BrokerGroupState reportLevels(BrokerGroupState group, GroupReplica member, int featureLevel, int usedLevel) {
+    static @Nullable BrokerGroupState reportLevels(
+            BrokerGroupState group, GroupReplica member, int featureLevel, int usedLevel) {
         if (member.featureLevel() == featureLevel && usedLevel <= group.featureLevel()) {
             return null;
         }
@@ -115,7 +117,8 @@ final class Transitions {
                 next.add(incarnation == member.incarnation() ? member.with(true, false) : member);
             }
         }
-        List<Long> set = next.stream().filter(GroupReplica::inSync).map(GroupReplica::id).toList();
+        List<Long> set =
+                next.stream().filter(GroupReplica::inSync).map(GroupReplica::id).toList();
         boolean valid = set.containsAll(proposed.keySet())
                 && set.contains(group.masterId())
                 && set.size()
@@ -179,7 +182,8 @@ final class Transitions {
         return withMaster(group, group.masterId(), ActiveRegion.firstEpochOf(term), group.minInSync(), group.members());
     }
 
-    private static BrokerGroupState withMaster(BrokerGroupState group, long id, long epoch, int minInSync, List<GroupReplica> members) {
+    private static BrokerGroupState withMaster(
+            BrokerGroupState group, long id, long epoch, int minInSync, List<GroupReplica> members) {
         return new BrokerGroupState(
                 group.cluster(),
                 group.name(),

@@ -19,7 +19,16 @@ class StoredLevelsTest {
 
     private static BrokerGroupState group(int level, int memberLevel) {
         return new BrokerGroupState(
-                "c", "g", 9, 1, 1, 5, 6, 2, List.of(new GroupReplica(1, "t", "h", 10, true, false, memberLevel)), level);
+                "c",
+                "g",
+                9,
+                1,
+                1,
+                5,
+                6,
+                2,
+                List.of(new GroupReplica(1, "t", "h", 10, true, false, memberLevel)),
+                level);
     }
 
     private static ByteBuffer bytes(String hex) {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class StoredRosterTest {
     private static final Path STORED = Path.of("src/test/resources/roster");
-    private static final ControllerList EXPECTED = new ControllerList(3, new TreeMap<>(Map.of("n1", "host2:9878", "n3", "host4:9878")));
+    private static final ControllerList EXPECTED =
+            new ControllerList(3, new TreeMap<>(Map.of("n1", "host2:9878", "n3", "host4:9878")));
 
     private static ByteBuffer read(String file) throws IOException {
         return ByteBuffer.wrap(Files.readAllBytes(STORED.resolve(file)));

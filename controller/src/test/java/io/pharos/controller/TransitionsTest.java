@@ -22,7 +22,8 @@ class TransitionsTest {
     @Test
     void newGroupHasNoMasterAndContinuesTheEpochsOfItsLog() {
         assertThat(Transitions.create(identity(1, 10, 0), 2, 4, 99))
-                .isEqualTo(new BrokerGroupState("c", "g", 99, 1, BrokerGroupState.NO_MASTER, 4, 0, 2, List.of(outside(1)), 1));
+                .isEqualTo(new BrokerGroupState(
+                        "c", "g", 99, 1, BrokerGroupState.NO_MASTER, 4, 0, 2, List.of(outside(1)), 1));
     }
 
     @Test
@@ -104,7 +105,8 @@ class TransitionsTest {
 
     @Test
     void electionDropsLostMembersOnlyDownToTheMinimum() {
-        BrokerGroupState next = Transitions.elect(group(1, sure(1), unsure(2), sure(3)), 2, 2, List.of(sure(3), sure(1)));
+        BrokerGroupState next =
+                Transitions.elect(group(1, sure(1), unsure(2), sure(3)), 2, 2, List.of(sure(3), sure(1)));
 
         assertThat(next.members()).containsExactly(sure(1), sure(2), outside(3));
         assertThat(next.masterId()).isEqualTo(2);
@@ -148,7 +150,9 @@ class TransitionsTest {
                         THREE.withoutTokens()))
                 .allSatisfy(next -> {
                     assertThat(next.featureLevel()).isEqualTo(2);
-                    assertThat(next.members()).extracting(GroupReplica::featureLevel).containsOnly(2);
+                    assertThat(next.members())
+                            .extracting(GroupReplica::featureLevel)
+                            .containsOnly(2);
                 });
         assertThat(Transitions.register(THREE, identity(2, 21, 20), 1).member(2).featureLevel())
                 .isEqualTo(1);

@@ -126,7 +126,8 @@ final class Acknowledging {
         return DeadLettering.giveUp(receipt.ack(), receipt.physicalOffset(), step -> call(caller, receipt, step))
                 .thenRun(() -> traces.processed(caller, receipt, request.getMessageId(), false))
                 .handle((acknowledged, failure) -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                        .setStatus(CallFailures.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
+                        .setStatus(
+                                CallFailures.isRefusal(failure, PopCodes.NO_MESSAGE) ? NOT_HELD : statuses.of(failure))
                         .build());
     }
 

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  *     they do not sign
  */
 record NameServerAccess(
-        AccessRules rules, BrokerNameOwners owners, @Nullable Supplier<Credential> peerCredential) {
+        AccessRules rules,
+        BrokerNameOwners owners,
+        @Nullable Supplier<Credential> peerCredential) {
 
     /**
      * Loads the credentials and keeps reloading them.

@@ -128,7 +128,8 @@ class PeerRatesTest {
 
     @Test
     void withoutALimitAConnectionHasNoRate() throws Exception {
-        ConnectionAdmission.Ticket unlimited = Objects.requireNonNull(new ConnectionAdmission(0, 5, null, () -> {}).admit());
+        ConnectionAdmission.Ticket unlimited =
+                Objects.requireNonNull(new ConnectionAdmission(0, 5, null, () -> {}).admit());
         assertThat(unlimited.countFor(InetAddress.getLoopbackAddress())).isTrue();
         assertThat(unlimited.rate()).isNull();
     }

@@ -115,7 +115,8 @@ final class CorruptRecords {
     }
 
     private static boolean isEndMarker(Segment segment, long offset) throws IOException {
-        return segment.load(segment.index(offset), RecordFormat.BLANK_BYTES) && RecordChecks.isEndOfSegment(segment, offset);
+        return segment.load(segment.index(offset), RecordFormat.BLANK_BYTES)
+                && RecordChecks.isEndOfSegment(segment, offset);
     }
 
     private static boolean isIntact(Segment segment, long offset) throws IOException {

@@ -39,7 +39,8 @@ final class DeletionSync {
         this.queues = queues;
         this.tracker = tracker;
         this.base = base;
-        dispatcher = new QueueDispatcher(log, queues, delays, problem -> LOG.warn("queue rebuilt problem=[{}]", problem));
+        dispatcher =
+                new QueueDispatcher(log, queues, delays, problem -> LOG.warn("queue rebuilt problem=[{}]", problem));
         sharedStart = Math.max(log.start(), base.start());
     }
 

@@ -96,7 +96,8 @@ record Applier(Survey<DeclarableState> cluster, ClusterFile file, ClusterCatalog
                                 ? Sharing.ofNewTopic(
                                         name,
                                         states.stream()
-                                                .collect(Collectors.toMap(DeclarableState::broker, DeclarableState::topics)),
+                                                .collect(Collectors.toMap(
+                                                        DeclarableState::broker, DeclarableState::topics)),
                                         serving()::contains)
                                 : Sharing.of(CatalogKind.TOPIC);
         };

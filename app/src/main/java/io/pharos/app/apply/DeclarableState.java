@@ -36,7 +36,8 @@ record DeclarableState(
      * enough, because brokers register with all.
      */
     static Survey<DeclarableState> read(Roster members, Scope scope) {
-        Survey<DeclarableState> all = Survey.of(members, scope, DeclarableState::of).ignoringNameServers();
+        Survey<DeclarableState> all =
+                Survey.of(members, scope, DeclarableState::of).ignoringNameServers();
         all.partial()
                 .ignoring(members.withoutMaster(scope).stream()
                         .map(RosterEntry::name)

@@ -248,7 +248,8 @@ final class Planner {
     }
 
     /** The broker is asked for the attributes of its features only if the built-in ones do not suffice. */
-    private static Map<String, String> attributesAfter(DeclarableState broker, TopicConfig request, TopicConfig before) {
+    private static Map<String, String> attributesAfter(
+            DeclarableState broker, TopicConfig request, TopicConfig before) {
         try {
             return TopicAttributes.apply(request, before.attributes());
         } catch (RequestFailed notBuiltIn) {

@@ -67,7 +67,9 @@ final class GroupOffsets {
         if (time != null) {
             return onMaster(queue, broker -> broker.offsetAt(queue.topic(), queue.queueId(), time));
         }
-        return start.equals(FromOption.LATEST) ? range(queue).max() : range(queue).min();
+        return start.equals(FromOption.LATEST)
+                ? range(queue).max()
+                : range(queue).min();
     }
 
     private QueueRange range(MessageQueue queue) {

@@ -46,7 +46,8 @@ public class RegistrationBenchmark {
         RegistrationHeader header = Fleet.header(broker);
         RegistrationDecoder.Decoded decoded =
                 routes.decode(header.identity(), RegistrationCodec.FIRST_FULL_VERSION, false, bytes);
-        return routes.register(header, decoded.registration(), decoded.body(), new EventSource(broker + 1L, () -> true));
+        return routes.register(
+                header, decoded.registration(), decoded.body(), new EventSource(broker + 1L, () -> true));
     }
 
     private static ByteBuffer direct(Registration registration) {

@@ -170,7 +170,8 @@ final class Forwarding {
         }
     }
 
-    private static CompletionStage<Reply> dispatch(RelayRequest envelope, Exchange exchange, RequestDispatcher dispatcher) {
+    private static CompletionStage<Reply> dispatch(
+            RelayRequest envelope, Exchange exchange, RequestDispatcher dispatcher) {
         if (!AddressList.isPeer(envelope.peer())) {
             return CompletableFuture.completedFuture(
                     Reply.failed(ResponseCode.NO_PERMISSION, "this request cannot be forwarded"));

@@ -510,7 +510,8 @@ final class TopicSender {
     private void expire(long nowNanos) {
         PharosException problem = route == null ? null : route.problem(wireTopic);
         long limit = Math.min(
-                settings.sendTimeout().toNanos(), problem == null ? Long.MAX_VALUE : SharedRoutes.NEW_TOPIC_GRACE.toNanos());
+                settings.sendTimeout().toNanos(),
+                problem == null ? Long.MAX_VALUE : SharedRoutes.NEW_TOPIC_GRACE.toNanos());
         Predicate<PendingSend> overdue = send -> !send.finished && nowNanos - send.startNanos >= limit;
         List<PendingSend> expired = new ArrayList<>();
         for (Batch batch : inFlight.keySet()) {

@@ -66,7 +66,8 @@ public final class Input {
             throw new ApiException(400, null, "this request takes its fields in a JSON body, not in the query");
         }
         try {
-            JsonNode parsed = body.length == 0 ? RequestBodies.MAPPER.createObjectNode() : RequestBodies.MAPPER.readTree(body);
+            JsonNode parsed =
+                    body.length == 0 ? RequestBodies.MAPPER.createObjectNode() : RequestBodies.MAPPER.readTree(body);
             if (parsed instanceof ObjectNode object) {
                 return new Input(context, object);
             }
@@ -74,7 +75,8 @@ public final class Input {
             throw new ApiException(
                     400,
                     null,
-                    "the request body has more than " + RequestBodies.MAX_TOKENS + " JSON tokens, or is nested too deeply");
+                    "the request body has more than " + RequestBodies.MAX_TOKENS
+                            + " JSON tokens, or is nested too deeply");
         } catch (IOException malformed) {
             // The parser's message quotes the input, which may be a password.
             throw new ApiException(400, null, "the request body is not valid JSON, or repeats a field");

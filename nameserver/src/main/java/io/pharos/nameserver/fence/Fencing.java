@@ -141,7 +141,8 @@ public final class Fencing {
         return new DecisionList(store.nowMillis(), store.inForce());
     }
 
-    private void stop(String operation, FenceKey key, FenceDecision.By by, String reason, @Nullable Long expiresAtMillis) {
+    private void stop(
+            String operation, FenceKey key, FenceDecision.By by, String reason, @Nullable Long expiresAtMillis) {
         FenceDecision before = store.get(key);
         try {
             audit(before, store.stop(key, by, reason, expiresAtMillis));

@@ -34,9 +34,12 @@ class FenceDecisionsProperties {
 
     @Property(tries = 500)
     void mergingIsAssociative(
-            @ForAll("some") List<FenceDecision> a, @ForAll("some") List<FenceDecision> b, @ForAll("some") List<FenceDecision> c) {
+            @ForAll("some") List<FenceDecision> a,
+            @ForAll("some") List<FenceDecision> b,
+            @ForAll("some") List<FenceDecision> c) {
         FenceDecisions left = FenceDecisions.of(a).merge(b).merge(c);
-        FenceDecisions right = FenceDecisions.of(a).merge(FenceDecisions.of(b).merge(c).all());
+        FenceDecisions right =
+                FenceDecisions.of(a).merge(FenceDecisions.of(b).merge(c).all());
         assertThat(left).isEqualTo(right);
     }
 

@@ -36,7 +36,8 @@ class FenceStoreTest {
     @Test
     void decisionsSurviveARestartWithAllFields() throws IOException {
         FenceStore store = open();
-        FenceDecision stopped = store.stop(A, new FenceDecision.By("[::1]:9", "ops"), "drain \"a\"", clock.wallMillis() + 60_000);
+        FenceDecision stopped =
+                store.stop(A, new FenceDecision.By("[::1]:9", "ops"), "drain \"a\"", clock.wallMillis() + 60_000);
         store.stop(TOPIC, BY, "", null);
         store.allow(List.of(TOPIC), BY, "done");
 

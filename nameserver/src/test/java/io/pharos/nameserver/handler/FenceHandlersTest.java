@@ -79,7 +79,10 @@ class FenceHandlersTest {
 
         server.call(new SetFence(null, "a", null, "for a while", now() + 1_000));
         server.call(new WipeWritePermission("a"));
-        assertThat(list()).singleElement().extracting(FenceDecision::expiresAtMillis).isNull();
+        assertThat(list())
+                .singleElement()
+                .extracting(FenceDecision::expiresAtMillis)
+                .isNull();
     }
 
     @Test
@@ -226,7 +229,13 @@ class FenceHandlersTest {
         List<FenceDecision> many = new ArrayList<>();
         for (int i = 0; i < FenceStore.MAX_DECISIONS; i++) {
             many.add(new FenceDecision(
-                    FenceKey.topic("t" + i), new Stamp(now(), 0, "n9"), true, 0, new FenceDecision.By("x", null), "", null));
+                    FenceKey.topic("t" + i),
+                    new Stamp(now(), 0, "n9"),
+                    true,
+                    0,
+                    new FenceDecision.By("x", null),
+                    "",
+                    null));
         }
         server.fences.merge(many);
 

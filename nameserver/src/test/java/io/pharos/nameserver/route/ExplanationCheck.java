@@ -94,7 +94,8 @@ final class ExplanationCheck {
             @Override
             public @Nullable FenceDecision fence(FenceKey key) {
                 return fences.contains(key)
-                        ? new FenceDecision(key, new Stamp(1, 0, "n1"), true, 1, new FenceDecision.By("h:1", null), "why", null)
+                        ? new FenceDecision(
+                                key, new Stamp(1, 0, "n1"), true, 1, new FenceDecision.By("h:1", null), "why", null)
                         : null;
             }
 

@@ -5,8 +5,8 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.FieldReader;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
-import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -104,7 +104,13 @@ public record DecisionList(@Field("now") long nowMillis, List<FenceDecision> dec
                 throw Json.refused(what, "a decision lacks fenced, since or address");
             }
             FenceDecision decision = new FenceDecision(
-                    key, at, fenced, since, new FenceDecision.By(address, credential), reason, fenced ? expiresAt : null);
+                    key,
+                    at,
+                    fenced,
+                    since,
+                    new FenceDecision.By(address, credential),
+                    reason,
+                    fenced ? expiresAt : null);
             String problem = decision.problem();
             if (problem != null) {
                 throw Json.refused(what, problem);

@@ -1,7 +1,5 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;

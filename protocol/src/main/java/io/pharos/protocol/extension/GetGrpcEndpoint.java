@@ -1,11 +1,10 @@
 package io.pharos.protocol.extension;
 
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
-import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.network.Networks;
 
@@ -31,7 +30,8 @@ public record GetGrpcEndpoint(String topic) implements HeaderRequest {
             @Field(orElse = "") String messageType,
 
             @Field(value = Networks.ADDRESSES, orElse = "", omitEmpty = true)
-            String networks) implements HeaderFields {
+            String networks)
+            implements HeaderFields {
         public Answer(String host, int port, String messageType) {
             this(host, port, messageType, "");
         }

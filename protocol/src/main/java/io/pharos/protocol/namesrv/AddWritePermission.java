@@ -1,11 +1,10 @@
 package io.pharos.protocol.namesrv;
 
 import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
-import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**

@@ -13,7 +13,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RouteExplanationTest {
     private static final FenceDecision FENCE = new FenceDecision(
-            FenceKey.broker("c", "a"), new Stamp(8, 0, "n1"), true, 9, new FenceDecision.By("h:1", null), "drain", null);
+            FenceKey.broker("c", "a"),
+            new Stamp(8, 0, "n1"),
+            true,
+            9,
+            new FenceDecision.By("h:1", null),
+            "drain",
+            null);
 
     @Test
     void bodyFormatIsPinned() {

@@ -164,7 +164,8 @@ final class Recovery {
             return record;
         }
         long after = at + record.size();
-        return hasStaleRecords && (RecordChecks.isEndOfSegment(segment, after) || RecordChecks.intact(segment, after) != null)
+        return hasStaleRecords
+                        && (RecordChecks.isEndOfSegment(segment, after) || RecordChecks.intact(segment, after) != null)
                 ? record
                 : null;
     }

@@ -130,7 +130,9 @@ final class MetadataCopy {
                 .forEach(topic -> TopicRecords.copy(others, target, topic));
         Set<GroupTopic> subscriptions = others.stream()
                 .flatMap(other ->
-                        GroupsOnBroker.read(other, group -> !ResourceNames.isSystemGroup(group)).subscriptions().stream())
+                        GroupsOnBroker.read(other, group -> !ResourceNames.isSystemGroup(group))
+                                .subscriptions()
+                                .stream())
                 .filter(subscription -> !isReturning || topics.containsKey(subscription.topic()))
                 .collect(Collectors.toSet());
         TopicExtension.prepare(

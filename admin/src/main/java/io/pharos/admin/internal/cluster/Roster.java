@@ -344,8 +344,8 @@ public record Roster(
     }
 
     private static Outcome failure(RosterEntry group) {
-        Availability down =
-                Availability.down("last at " + String.join(", ", group.replicas().values()));
+        Availability down = Availability.down(
+                "last at " + String.join(", ", group.replicas().values()));
         return new Outcome(group.name(), false, group.name() + " " + down.reason() + "; " + remedy(group.name()));
     }
 

@@ -100,7 +100,8 @@ final class GroupMerge {
         boolean isPromoted =
                 base.equals(last.declared().getOrDefault(BASE, last.earlier().get(BASE)));
         GroupUse ofBase = usage.apply(base);
-        return ofBase == GroupUse.USED || (ofBase != GroupUse.MISSING && (!isPromoted || usage.apply(name) == GroupUse.UNUSED));
+        return ofBase == GroupUse.USED
+                || (ofBase != GroupUse.MISSING && (!isPromoted || usage.apply(name) == GroupUse.UNUSED));
     }
 
     /** The declared values that the group does not have after the change. */

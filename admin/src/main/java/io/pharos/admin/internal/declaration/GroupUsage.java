@@ -34,7 +34,9 @@ final class GroupUsage {
         if (!found.failures().stream().allMatch(Outcome::isDenial)) {
             return GroupUse.UNCERTAIN;
         }
-        return found.failures().isEmpty() && !found.value().containsValue(GroupUse.UNUSED) ? GroupUse.MISSING : GroupUse.UNUSED;
+        return found.failures().isEmpty() && !found.value().containsValue(GroupUse.UNUSED)
+                ? GroupUse.MISSING
+                : GroupUse.UNUSED;
     }
 
     private static GroupUse on(BrokerClient broker, String group) {

@@ -347,7 +347,8 @@ public final class GroupAdmin {
         return view(broker, state, BrokerLag.read(broker, state), group -> true);
     }
 
-    private BrokerView view(BrokerClient broker, GroupsOnBroker state, BrokerLag lag, Predicate<String> mayHaveFindings) {
+    private BrokerView view(
+            BrokerClient broker, GroupsOnBroker state, BrokerLag lag, Predicate<String> mayHaveFindings) {
         PopMembers pops = PopMembers.read(broker);
         Set<String> popping = Set.copyOf(pops.activeGroups());
         List<String> running = state.groups().stream()

@@ -49,7 +49,9 @@ final class MigrationCheck {
     private MigrationPlan plan(List<BrokerClient> pharos, boolean finished) {
         return new MigrationPlan(
                 members.name(),
-                RegisteredReplicas.addresses(members.masters()).stream().findFirst().orElse(null),
+                RegisteredReplicas.addresses(members.masters()).stream()
+                        .findFirst()
+                        .orElse(null),
                 RegisteredReplicas.addresses(pharos).stream().findFirst().orElse(null),
                 finished,
                 findings.problems(),

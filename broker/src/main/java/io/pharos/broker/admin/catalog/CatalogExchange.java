@@ -307,7 +307,8 @@ final class CatalogExchange {
                 .map(Page::ids)
                 .filter(each -> !each.isEmpty())
                 .toList();
-        if (CatalogMembers.idsOf(catalog).isEmpty() && ids.stream().anyMatch(each -> Collections.disjoint(each, ids.get(0)))) {
+        if (CatalogMembers.idsOf(catalog).isEmpty()
+                && ids.stream().anyMatch(each -> Collections.disjoint(each, ids.get(0)))) {
             // Adopting the catalogs of two clusters would merge them.
             return new TreeMap<>();
         }
@@ -504,8 +505,8 @@ final class CatalogExchange {
                     Quoted.boundedReason(next.problems().get(0)));
         }
         status = next;
-        lacksDefaultRetention =
-                backlog.has(PendingEntries.DEFAULT_RETENTION) || doubted().anyMatch(PendingEntries.DEFAULT_RETENTION::equals);
+        lacksDefaultRetention = backlog.has(PendingEntries.DEFAULT_RETENTION)
+                || doubted().anyMatch(PendingEntries.DEFAULT_RETENTION::equals);
         closed = next.withheld();
     }
 }

@@ -62,7 +62,8 @@ record Page(List<String> ids, long digest, long latest, int nextBucket, List<Off
 
     static Page decode(ByteBuffer body) {
         Decoder in = new Decoder(body);
-        return new Page(in.list(in::text), in.int64(), in.int64(), (int) in.number(), in.list(() -> OfferedEntry.read(in)));
+        return new Page(
+                in.list(in::text), in.int64(), in.int64(), (int) in.number(), in.list(() -> OfferedEntry.read(in)));
     }
 
     static String formatDigests(long[] digests) {

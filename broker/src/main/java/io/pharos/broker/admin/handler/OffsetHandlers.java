@@ -190,7 +190,8 @@ final class OffsetHandlers {
         // After a reconnect, a consumer's commit can precede its heartbeat. A tool waits for the response.
         boolean isTool =
                 member == null && generation == null && !exchange.command().isOneWay();
-        QueueCaller.Kind ofConsumer = member == null || member.membership().isPushed() ? QueueCaller.Kind.PUSH : QueueCaller.Kind.POLL;
+        QueueCaller.Kind ofConsumer =
+                member == null || member.membership().isPushed() ? QueueCaller.Kind.PUSH : QueueCaller.Kind.POLL;
         return new QueueCaller(
                 isTool
                                 || ContinuedPull.SEEK.equals(generation)

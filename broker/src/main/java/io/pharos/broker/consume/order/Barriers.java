@@ -178,7 +178,8 @@ public final class Barriers {
             Stream<StuckKey> named,
             Predicate<String> isAbsent) {
         Reader reader = new Reader(topic, group);
-        BarrierDecision before = requireNonNullElse(verdicts.get(reader), new BarrierDecision(table, KnownProgress.none(topic, group)));
+        BarrierDecision before =
+                requireNonNullElse(verdicts.get(reader), new BarrierDecision(table, KnownProgress.none(topic, group)));
         BarrierDecision next = new BarrierDecision(
                 table,
                 before.progress().with(fresh, named, key -> isReleased(topic, key)),
@@ -218,7 +219,8 @@ public final class Barriers {
             resets.put(reader, clock.monotonicNanos());
             verdicts.computeIfPresent(
                     reader,
-                    (same, verdict) -> new BarrierDecision(table, verdict.progress().afterReset()));
+                    (same, verdict) ->
+                            new BarrierDecision(table, verdict.progress().afterReset()));
         }
     }
 
@@ -261,8 +263,8 @@ public final class Barriers {
     }
 
     void restore(List<KnownProgress> stored) {
-        stored.forEach(
-                progress -> verdicts.put(new Reader(progress.topic(), progress.group()), new BarrierDecision(table, progress)));
+        stored.forEach(progress ->
+                verdicts.put(new Reader(progress.topic(), progress.group()), new BarrierDecision(table, progress)));
     }
 
     List<GetSlots.Wait> waitsIn(String topic) {
@@ -286,7 +288,8 @@ public final class Barriers {
         return waits;
     }
 
-    private GetSlots.Wait describe(BarrierDecision verdict, int queueId, Place source, long since, @Nullable Integer keys) {
+    private GetSlots.Wait describe(
+            BarrierDecision verdict, int queueId, Place source, long since, @Nullable Integer keys) {
         return new GetSlots.Wait(
                 verdict.progress().group(),
                 queueId,

@@ -377,7 +377,8 @@ public final class Pulling implements ArrivalListener {
                 : readPaced(request, caller, tags, pacer);
     }
 
-    private CompletionStage<Reply> readPaced(PullMessage request, QueueCaller caller, TagSelection tags, ReadPacer pacer) {
+    private CompletionStage<Reply> readPaced(
+            PullMessage request, QueueCaller caller, TagSelection tags, ReadPacer pacer) {
         ReadPermit permit = paced.permit(pacer, request, request.queueOffset());
         if (permit != null) {
             return read(request, caller, tags, permit);
@@ -440,7 +441,8 @@ public final class Pulling implements ArrivalListener {
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<Reply> respond(PullMessage request, QueueCaller caller, TagSelection tags, ReadResult result) {
+    private CompletionStage<Reply> respond(
+            PullMessage request, QueueCaller caller, TagSelection tags, ReadResult result) {
         long holdMillis = holdMillis(request);
         boolean isEmpty =
                 PullReader.responseCode(result.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;

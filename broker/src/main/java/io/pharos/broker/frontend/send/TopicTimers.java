@@ -67,7 +67,8 @@ public record TopicTimers(BrokerCore core, Brokers brokers) {
 
     private CompletableFuture<Reply> call(FrontEndCaller caller, String group, String topic, Request request) {
         return brokers.call(caller, group, topic, request).exceptionally(failure -> {
-            if (CallFailures.isOutage(failure) || CallFailures.isRefusal(failure, ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) {
+            if (CallFailures.isOutage(failure)
+                    || CallFailures.isRefusal(failure, ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) {
                 throw new RequestFailed(
                         ResponseCode.SERVICE_NOT_AVAILABLE,
                         "broker[" + group + "] may have timers, and is down or older than Pharos 1.5: "

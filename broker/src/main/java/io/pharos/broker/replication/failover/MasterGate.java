@@ -65,7 +65,8 @@ public final class MasterGate implements Interceptor {
     private final List<Held> held = new ArrayList<>();
     private boolean checkScheduled;
 
-    private volatile MasterRouting route = new MasterRouting(MasterRouting.Kind.HOLD, "the broker has no role yet; is the controller running?");
+    private volatile MasterRouting route =
+            new MasterRouting(MasterRouting.Kind.HOLD, "the broker has no role yet; is the controller running?");
     private volatile long lastRequestNanos;
     private volatile boolean used;
 
@@ -95,7 +96,8 @@ public final class MasterGate implements Interceptor {
      * @param admit throws unless the sender is the replica with an id; may block
      * @param dispatcher of the finished table
      */
-    public void enter(RequestTable.Builder table, ObjLongConsumer<Exchange> admit, Supplier<RequestDispatcher> dispatcher) {
+    public void enter(
+            RequestTable.Builder table, ObjLongConsumer<Exchange> admit, Supplier<RequestDispatcher> dispatcher) {
 
         table.intercept(ReplicaProof.SPEC.code(), this::proveRelayConnection);
         table.on(thread, RelayRequest.SPEC, (request, exchange) -> {

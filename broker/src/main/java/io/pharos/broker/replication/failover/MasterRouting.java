@@ -7,7 +7,8 @@ package io.pharos.broker.replication.failover;
  */
 public record MasterRouting(Kind kind, String detail) {
     static final MasterRouting LOCAL = new MasterRouting(Kind.LOCAL, "");
-    static final MasterRouting HOLD = new MasterRouting(Kind.HOLD, "the group is changing its master; send the request again");
+    static final MasterRouting HOLD =
+            new MasterRouting(Kind.HOLD, "the group is changing its master; send the request again");
 
     /** The ways. */
     public enum Kind {

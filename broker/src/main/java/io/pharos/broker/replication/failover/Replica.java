@@ -370,7 +370,9 @@ public final class Replica implements MirroredReplica {
         }
         problem = master == null ? NO_MASTER : null;
         host.route(
-                master == null ? new MasterRouting(MasterRouting.Kind.HOLD, NO_MASTER) : new MasterRouting(MasterRouting.Kind.RELAY, master.address()));
+                master == null
+                        ? new MasterRouting(MasterRouting.Kind.HOLD, NO_MASTER)
+                        : new MasterRouting(MasterRouting.Kind.RELAY, master.address()));
         if (!leaving) {
             host.announce(id, mine);
         }

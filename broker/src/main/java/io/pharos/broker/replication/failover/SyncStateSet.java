@@ -61,7 +61,13 @@ final class SyncStateSet {
      *
      * @param markerEnd end of the epoch's first record
      */
-    SyncStateSet(ReplicaLog log, LogSender sender, SyncRules rules, BrokerGroupState group, long markerEnd, Duration maxLag) {
+    SyncStateSet(
+            ReplicaLog log,
+            LogSender sender,
+            SyncRules rules,
+            BrokerGroupState group,
+            long markerEnd,
+            Duration maxLag) {
         this.log = log;
         this.sender = sender;
         this.rules = rules;

@@ -179,7 +179,8 @@ public final class Restore {
         int generation = Math.max(
                 Objects.requireNonNull(catalog.identity()).generation(),
                 owner == null ? 0 : owner.identity().generation());
-        ObjectCatalog.Identity identity = new ObjectCatalog.Identity(UUID.randomUUID().toString(), generation + 1);
+        ObjectCatalog.Identity identity =
+                new ObjectCatalog.Identity(UUID.randomUUID().toString(), generation + 1);
         catalog.continueAs(identity, new ObjectCatalog.Backup(key, manifest.offset(), manifest.millis()));
         FileOps.system().writeAndSync(staged.resolve(TierState.NAME), TierState.encode(catalog));
         if (takeOver) {

@@ -155,7 +155,8 @@ final class TierState implements StateComponent {
         };
     }
 
-    private static void write(long id, byte[] incomplete, ObjectCatalog catalog, OutputStream target) throws IOException {
+    private static void write(long id, byte[] incomplete, ObjectCatalog catalog, OutputStream target)
+            throws IOException {
         target.write(FORMAT.encoder()
                 .int64(id)
                 .int32(incomplete.length)

@@ -43,7 +43,8 @@ final class DuplicateCheck {
     }
 
     /** What a message of the request repeats; null if it has a {@link #position}. */
-    @Nullable Original original(int index) {
+    @Nullable
+    Original original(int index) {
         return originals[index];
     }
 

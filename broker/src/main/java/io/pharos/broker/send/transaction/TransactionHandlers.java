@@ -59,8 +59,7 @@ final class TransactionHandlers {
      *
      * @param producers a live connection of a producer group that may send to a topic; null if it has none
      */
-    static TransactionChecker checker(
-            String brokerName, BiFunction<String, String, @Nullable Connection> producers) {
+    static TransactionChecker checker(String brokerName, BiFunction<String, String, @Nullable Connection> producers) {
         return (group, topic) -> {
             Connection connection = producers.apply(group, topic);
             if (connection == null) {

@@ -91,9 +91,8 @@ final class FirstUsers {
         BrokerConfig config = context.config().get();
         try (RemotingClient client =
                 new RemotingClient("first-users", RemotingSetup.ofClient(config), context.clock(), context.timer())) {
-            PeerUsers.Verdict verdict = new PeerUsers(
-                            config, new RemotingPeers(client, null), server == null ? null : server.get())
-                    .ask();
+            PeerUsers.Verdict verdict =
+                    new PeerUsers(config, new RemotingPeers(client, null), server == null ? null : server.get()).ask();
             if (verdict instanceof PeerUsers.Copy copy) {
                 accounts.startWith(copy.users().stream()
                         .filter(user -> accounts.configuredBy(user.name()) != null

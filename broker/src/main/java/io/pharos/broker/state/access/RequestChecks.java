@@ -86,7 +86,8 @@ final class RequestChecks {
     }
 
     /** Verifies the signature after the rule of the plane, and before the request is decoded. */
-    @Nullable Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate plane) {
+    @Nullable
+    Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate plane) {
         Authorization.Audience audience = descriptor.authorization().audience();
         if (audience == Authorization.Audience.ANYBODY) {
             return plane;
@@ -120,7 +121,8 @@ final class RequestChecks {
     }
 
     /** The table of all offsets is on the broker plane, but a user's own view of it is a client's query. */
-    @Nullable Gate withOwnViews(RequestDescriptor<?> descriptor, @Nullable Gate plane, AccessRules rules) {
+    @Nullable
+    Gate withOwnViews(RequestDescriptor<?> descriptor, @Nullable Gate plane, AccessRules rules) {
         if (plane == null
                 || !descriptor.spec().equals(GetAllConsumerOffset.SPEC)
                 || isListed(unauthenticated, descriptor)) {
@@ -147,7 +149,8 @@ final class RequestChecks {
     }
 
     /** Checks the rights. Null if the gate has decided already. */
-    @Nullable Interceptor step(RequestDescriptor<?> descriptor) {
+    @Nullable
+    Interceptor step(RequestDescriptor<?> descriptor) {
         return switch (descriptor.authorization().audience()) {
             case ANYBODY, SERVERS -> null;
             case ADMINISTRATORS -> new Check(descriptor)::administer;

@@ -46,7 +46,8 @@ final class RequiredProtection {
     }
 
     /** Why this broker must not serve its store; null if it may. */
-    @Nullable String problem() {
+    @Nullable
+    String problem() {
         Protection required = table.protection();
         return own.isWeakerThan(required) && !mayWeaken
                 ? "this store has been served with " + required.settings + ", and this broker's settings are weaker;"
@@ -71,7 +72,8 @@ final class RequiredProtection {
     }
 
     /** Refuses a request while there is a {@link #problem}, with a code after which clients try another broker. */
-    @Nullable Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate next) {
+    @Nullable
+    Gate gate(RequestDescriptor<?> descriptor, @Nullable Gate next) {
         if (own == Protection.AUTHORIZATION
                 || descriptor.plane() == Plane.BROKER
                 || descriptor.authorization().audience() == Authorization.Audience.ANYBODY

@@ -72,7 +72,8 @@ final class UserService {
      * Why this broker must not serve as a master; null if it may. A new configured user is the way back from a lost key, so
      * that lifts it.
      */
-    @Nullable String problem() {
+    @Nullable
+    String problem() {
         String weaker = protection.problem();
         if (weaker != null) {
             return weaker;

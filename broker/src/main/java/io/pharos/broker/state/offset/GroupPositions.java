@@ -119,7 +119,11 @@ final class GroupPositions implements Positions {
 
     @Override
     public @Nullable Redirect pull(
-            QueueCaller sender, long offset, boolean isContinuation, PositionRules.Buffer buffer, SubscriptionTime subscribed) {
+            QueueCaller sender,
+            long offset,
+            boolean isContinuation,
+            PositionRules.Buffer buffer,
+            SubscriptionTime subscribed) {
         QueueCaller caller = identified(sender);
         // Read first, so that a break in between leaves the caller in doubt.
         String generation = generation(caller.topic());
@@ -183,8 +187,8 @@ final class GroupPositions implements Positions {
             return PositionRules.pull(Position.NONE, claim, end).result().orElse(null);
         }
         Position before = progress.get(queueId);
-        Redirect redirect =
-                progress.decide(queueId, now -> PositionRules.pull(now, claim, end)).orElse(null);
+        Redirect redirect = progress.decide(queueId, now -> PositionRules.pull(now, claim, end))
+                .orElse(null);
         if (before.isResetPending() && !progress.get(queueId).isResetPending()) {
             // Pops can no longer learn of the reset from the position.
             offsets.pops().restartAt(key.group(), key.topic(), queueId, before.offset());
@@ -290,7 +294,8 @@ final class GroupPositions implements Positions {
         Position position = table.position(key, queueId);
         long intactTo =
                 generations.intactTo(key.topic(), queueId, generations.history().of(key.topic()));
-        Claim claim = new Claim(QueueCaller.Kind.PUSH, Client.LIBRARY, offset, Math.max(intactTo, position.pulled()), false);
+        Claim claim =
+                new Claim(QueueCaller.Kind.PUSH, Client.LIBRARY, offset, Math.max(intactTo, position.pulled()), false);
         Redirect redirect =
                 PositionRules.pull(position, claim, Long.MAX_VALUE).result().orElse(null);
         if (redirect != null && !position.isResetPending() && bounds.exists(key.topic(), queueId)) {

@@ -38,7 +38,12 @@ public final class Reports {
      * @param clock used to compute the delay of groups
      */
     public Reports(
-            Offsets offsets, QueueLookup queues, Directory directory, Rates rates, BrokerIdentity identity, Clock clock) {
+            Offsets offsets,
+            QueueLookup queues,
+            Directory directory,
+            Rates rates,
+            BrokerIdentity identity,
+            Clock clock) {
         this(offsets, queues, directory, rates, identity, clock, LagFacts.NONE);
     }
 

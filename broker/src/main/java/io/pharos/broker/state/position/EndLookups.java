@@ -106,7 +106,8 @@ public final class EndLookups {
     }
 
     private static boolean isLibrary(QueueCaller caller) {
-        return caller.client() == QueueCaller.Client.LIBRARY || caller.client() == QueueCaller.Client.LIBRARY_WITH_FIXED_FILE;
+        return caller.client() == QueueCaller.Client.LIBRARY
+                || caller.client() == QueueCaller.Client.LIBRARY_WITH_FIXED_FILE;
     }
 
     private static long key(QueueCaller caller, String group) {

@@ -155,7 +155,9 @@ public final class Generations {
                     targetKey(caller),
                     new Cursor(generation, redirect.offset(), clock.wallMillis()));
         }
-        if (caller.kind() == QueueCaller.Kind.BROADCAST && caller.client() != Client.PHAROS && redirect.crossesBreak()) {
+        if (caller.kind() == QueueCaller.Kind.BROADCAST
+                && caller.client() != Client.PHAROS
+                && redirect.crossesBreak()) {
             boolean lowersFile = redirect.dropsBuffer() && caller.client() == Client.LIBRARY;
             cursors.raise(
                     caller.connection(),

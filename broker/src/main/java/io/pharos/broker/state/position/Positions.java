@@ -25,7 +25,11 @@ public interface Positions {
      */
     @Nullable
     Redirect pull(
-            QueueCaller caller, long offset, boolean isContinuation, PositionRules.Buffer buffer, SubscriptionTime subscribed);
+            QueueCaller caller,
+            long offset,
+            boolean isContinuation,
+            PositionRules.Buffer buffer,
+            SubscriptionTime subscribed);
 
     /**
      * Decides on a commit. Pops continue at an accepted offset.

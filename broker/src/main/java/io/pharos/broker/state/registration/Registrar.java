@@ -235,8 +235,7 @@ final class Registrar {
      * @param haAddress null for none
      * @param responses receives what name servers say about the master; must not block
      */
-    synchronized void role(
-            long brokerId, @Nullable String haAddress, Consumer<RegisterBroker.Answer> responses) {
+    synchronized void role(long brokerId, @Nullable String haAddress, Consumer<RegisterBroker.Answer> responses) {
         profile = new RegistrationProfile(
                 profile.self(), profile.zone(), profile.settings(), brokerId, haAddress, responses);
         changed();

@@ -102,7 +102,8 @@ final class AdminFixture implements AutoCloseable {
         new RelayHandlers(clients, store, topics, groups, identity).enter(table, Runnable::run);
         new RuntimeHandlers(new RuntimeInfo(statistics, store, admin, () -> Map.of(1, "5,7"), clock))
                 .enter(table, Runnable::run);
-        dispatcher = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
+        dispatcher =
+                new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     /** Ignores all events. */

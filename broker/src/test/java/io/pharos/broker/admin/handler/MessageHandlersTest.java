@@ -49,7 +49,8 @@ class MessageHandlersTest {
         store = MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 30, clock, (topic, queue, next) -> {});
         RequestTable.Builder table = RequestTable.builder();
         new MessageHandlers(store, 50).enter(table, Runnable::run);
-        dispatcher = new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
+        dispatcher =
+                new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     @AfterEach

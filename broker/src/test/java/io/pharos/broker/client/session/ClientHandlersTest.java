@@ -56,7 +56,8 @@ class ClientHandlersTest {
         RequestTable.Builder table = RequestTable.builder();
         new ClientHandlers(world.clients, world.locks, new Groups(), stuck, connection -> false)
                 .enter(table, admin::add);
-        return new RequestDispatcher(table.build(), new LogLimiter(world.clock, "requests", Duration.ofSeconds(10), 20));
+        return new RequestDispatcher(
+                table.build(), new LogLimiter(world.clock, "requests", Duration.ofSeconds(10), 20));
     }
 
     /** Restarts with settings that reject some clients. */

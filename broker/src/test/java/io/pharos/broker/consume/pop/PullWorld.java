@@ -180,7 +180,8 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
 
         CommitResult commit(long committed) {
             Member member = clients.member(GROUP, connection.id());
-            QueueCaller.Kind kind = member == null || member.membership().isPushed() ? QueueCaller.Kind.PUSH : QueueCaller.Kind.POLL;
+            QueueCaller.Kind kind =
+                    member == null || member.membership().isPushed() ? QueueCaller.Kind.PUSH : QueueCaller.Kind.POLL;
             QueueCaller caller = new QueueCaller(kind, connection, member == null ? null : id(), null, GROUP, TOPIC, 0);
             CommitResult result = pops.offsets.positions().commit(caller, committed, false, true);
             pops.settle();

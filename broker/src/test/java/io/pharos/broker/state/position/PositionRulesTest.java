@@ -51,7 +51,8 @@ class PositionRulesTest {
 
     @Test
     void broadcastingConsumerOfADeletedTopicDropsItsMessages() {
-        assertThat(PositionRules.pull(Position.NONE, claim(BROADCAST, 5, 0), END).result())
+        assertThat(PositionRules.pull(Position.NONE, claim(BROADCAST, 5, 0), END)
+                        .result())
                 .contains(new Redirect(0, Reason.MESSAGES_LOST, true));
     }
 
@@ -74,8 +75,9 @@ class PositionRulesTest {
         assertThat(PositionRules.commit(pending, claim(TOOL, 40, VALID), END).result())
                 .isEqualTo(CommitResult.OUTDATED);
 
-        Position reading =
-                PositionRules.pull(pending, claim(PUSH, 30, VALID), END).position().delivered(30, 40);
+        Position reading = PositionRules.pull(pending, claim(PUSH, 30, VALID), END)
+                .position()
+                .delivered(30, 40);
 
         assertThat(PositionRules.commit(reading, claim(PUSH, 40, VALID), END).result())
                 .isEqualTo(CommitResult.STORED);

@@ -84,8 +84,8 @@ public record BrokerGroupState(
     /** As it is sent to brokers and tools. */
     public BrokerGroupState withoutTokens() {
         List<GroupReplica> shown = members.stream()
-                .map(m ->
-                        new GroupReplica(m.id(), "", m.address(), m.incarnation(), m.inSync(), m.unsure(), m.featureLevel()))
+                .map(m -> new GroupReplica(
+                        m.id(), "", m.address(), m.incarnation(), m.inSync(), m.unsure(), m.featureLevel()))
                 .toList();
         return new BrokerGroupState(
                 cluster, name, created, version, masterId, masterEpoch, setEpoch, minInSync, shown, featureLevel);

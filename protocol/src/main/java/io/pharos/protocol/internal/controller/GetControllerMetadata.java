@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.controller;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
-import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,8 @@ public record GetControllerMetadata() implements HeaderRequest {
             @Field("controllerLeaderId") @Nullable String leaderId,
             @Field("controllerLeaderAddress") @Nullable String leaderAddress,
             boolean isLeader,
-            @Field(mayBeBlank = true) String peers) implements HeaderFields {
+            @Field(mayBeBlank = true) String peers)
+            implements HeaderFields {
         public static Answer from(ExtFields ext) {
             return HeaderMapper.decode("CONTROLLER_GET_METADATA_INFO response", ext, Answer.class);
         }

@@ -39,6 +39,7 @@ public record GroupReplica(
     }
 
     static GroupReplica read(DataInputStream in) throws IOException {
-        return new GroupReplica(in.readLong(), in.readUTF(), in.readUTF(), in.readLong(), in.readBoolean(), in.readBoolean());
+        return new GroupReplica(
+                in.readLong(), in.readUTF(), in.readUTF(), in.readLong(), in.readBoolean(), in.readBoolean());
     }
 }

@@ -3,8 +3,8 @@ package io.pharos.protocol.internal.group;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
-import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderFields;
+import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
 
 /**
@@ -36,7 +36,8 @@ public record SkipMessage(
             @Field(min = 0) long offset,
             @Field("msgId") String id,
             @Field(value = "storeTimestamp", orElse = "0") long storeMillis,
-            @Field(orElse = "0") long redelivered) implements HeaderFields {
+            @Field(orElse = "0") long redelivered)
+            implements HeaderFields {
 
         public static Skipped from(ExtFields ext) {
             return HeaderMapper.decode(SPEC.name(), ext, Skipped.class);
