@@ -39,8 +39,8 @@ final class CodecTranscript {
     private final List<Method> methods;
 
     CodecTranscript(Class<?> type, int samples) {
-        methods = Stream.of(type.getDeclaredMethods())
-                .filter(method -> Modifier.isPublic(method.getModifiers()))
+        methods = Stream.of(type.getMethods())
+                .filter(method -> method.getDeclaringClass() == type || method.getName().equals("toExt"))
                 .sorted(Comparator.comparing(Method::toString))
                 .toList();
         for (int seed = 0; seed < samples; seed++) {
