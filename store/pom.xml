@@ -11,10 +11,6 @@
   <artifactId>pharos-store</artifactId>
   <name>Pharos store</name>
 
-  <properties>
-    <test.jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED</test.jvm.opens>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>

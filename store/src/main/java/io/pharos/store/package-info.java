@@ -21,8 +21,8 @@
  * <p>Cold reads prefetch their own records. The records of one queue are scattered over the log. {@code RangeLoader}
  * announces all ranges of a read to the kernel ({@code PagePrefetch}, with {@code madvise}) before it waits for the
  * first, so the disk serves them in parallel without further threads. It loads nothing beyond the read's limits, so the
- * group's quota of cold bytes covers the prefetch. This needs {@code --add-opens java.base/java.nio=ALL-UNNAMED}, which
- * the launcher sets. Without it, the ranges are read one after another.
+ * group's quota of cold bytes covers the prefetch. Where the JVM denies native access, the ranges are read one after
+ * another.
  *
  * <p>Recovery reads only what the checkpoint does not cover. The {@code queues} file has each queue's end, which
  * distinguishes a lost file from one that never existed.

@@ -63,9 +63,6 @@ class RangeLoaderTest {
     })
     void firstLoadPrefetchesTheRecordsWithinTheLimitsAndNoOthers(
             int maxMessages, int maxBytes, boolean isFiltered, String expected) throws IOException {
-        assertThat(ByteBuffer.class.getModule().isOpen("java.nio", getClass().getModule()))
-                .as("the JVM has --add-opens java.base/java.nio=ALL-UNNAMED, as in the launcher")
-                .isTrue();
         assumeFalse(Files.getFileStore(directory).type().equals("tmpfs"), "tmpfs has no disk to prefetch from");
         Segment segment = Segment.open(directory, 0, 8 * SPACING);
         Entries entries = new Entries(6);

@@ -1,11 +1,14 @@
 package io.pharos.store.file;
 
-import java.io.IOException;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.lang.ref.Reference;
-import java.nio.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -17,34 +20,38 @@ import org.slf4j.LoggerFactory;
  * so keep many requests at the disk. Thread-safe.
  *
  * <p>Java has no API for that alone: {@link MappedByteBuffer#load} also touches each page, which waits for the disk
- * and delays garbage collections. This class calls its native part, and does nothing if the JVM denies that.
+ * and delays garbage collections. This class does nothing if the system has no {@code madvise}, or the JVM denies native
+ * access.
  */
 public final class PagePrefetch {
     private static final Logger LOG = LoggerFactory.getLogger(PagePrefetch.class);
-    private static final @Nullable JdkAccess JDK = findAccess();
 
-    private record JdkAccess(MethodHandle address, MethodHandle advise, int pageBytes) {}
+    /** The same on Linux and macOS. */
+    private static final int MADV_WILLNEED = 3;
+
+    private static final @Nullable Kernel KERNEL = link();
+
+    private record Kernel(MethodHandle madvise, int pageBytes) {}
 
     private PagePrefetch() {}
 
-    private static @Nullable JdkAccess findAccess() {
+    private static @Nullable Kernel link() {
         try {
-            MethodHandles.Lookup nio = MethodHandles.privateLookupIn(Buffer.class, MethodHandles.lookup());
-            Class<?> utils = nio.findClass("java.nio.MappedMemoryUtils");
-            MethodHandle pageSize =
-                    nio.findStatic(nio.findClass("java.nio.Bits"), "pageSize", MethodType.methodType(int.class));
-            return new JdkAccess(
-                    nio.findGetter(Buffer.class, "address", long.class),
-                    MethodHandles.privateLookupIn(utils, MethodHandles.lookup())
-                            .findStatic(utils, "load0", MethodType.methodType(void.class, long.class, long.class)),
-                    (int) pageSize.invokeExact());
-        } catch (Throwable denied) {
+            return new Kernel(function("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT)), (int)
+                    function("getpagesize", FunctionDescriptor.of(JAVA_INT)).invokeExact());
+        } catch (Throwable unavailable) {
             LOG.info(
-                    "cold reads are not prefetched; start Java with --add-opens java.base/java.nio=ALL-UNNAMED"
+                    "cold reads are not prefetched; that needs Linux or macOS, and --enable-native-access=ALL-UNNAMED"
                             + " reason=[{}]",
-                    denied.toString());
+                    unavailable.toString());
             return null;
         }
+    }
+
+    @SuppressWarnings("restricted") // The launcher enables native access.
+    private static MethodHandle function(String name, FunctionDescriptor signature) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
     }
 
     /**
@@ -53,15 +60,16 @@ public final class PagePrefetch {
      * @param map a mapping of a file, which has the whole range
      */
     public static void start(ByteBuffer map, int from, int bytes) {
-        if (JDK == null) {
+        if (KERNEL == null) {
             return;
         }
+        long address = MemorySegment.ofBuffer(map.slice(from, bytes)).address();
+        long inPage = address % KERNEL.pageBytes;
         try {
-            long address = (long) JDK.address.invokeExact((Buffer) map) + from;
-            long inPage = address % JDK.pageBytes;
-            JDK.advise.invokeExact(address - inPage, bytes + inPage);
-        } catch (IOException refused) {
-            LOG.debug("prefetch refused by the kernel", refused);
+            MemorySegment page = MemorySegment.ofAddress(address - inPage);
+            if ((int) KERNEL.madvise.invokeExact(page, bytes + inPage, MADV_WILLNEED) != 0) {
+                LOG.debug("prefetch refused by the kernel");
+            }
         } catch (RuntimeException | Error failure) {
             throw failure;
         } catch (Throwable undeclared) {
