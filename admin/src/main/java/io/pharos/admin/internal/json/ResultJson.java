@@ -24,27 +24,27 @@ public final class ResultJson {
     }
 
     private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        if (value == null || value instanceof Number || value instanceof Boolean) {
-            json.writeObject(value);
-        } else if (value instanceof Map<?, ?> map) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                json.writeFieldName(String.valueOf(entry.getKey()));
-                write(json, entry.getValue());
+        switch (value) {
+            case null -> json.writeNull();
+            case Number _, Boolean _ -> json.writeObject(value);
+            case Map<?, ?> map -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    json.writeFieldName(String.valueOf(entry.getKey()));
+                    write(json, entry.getValue());
+                }
+                json.writeEndObject();
             }
-            json.writeEndObject();
-        } else if (value instanceof Collection<?> items) {
-            json.writeStartArray();
-            for (Object item : items) {
-                write(json, item);
+            case Collection<?> items -> {
+                json.writeStartArray();
+                for (Object item : items) {
+                    write(json, item);
+                }
+                json.writeEndArray();
             }
-            json.writeEndArray();
-        } else if (value instanceof Record record) {
-            write(json, components(record));
-        } else if (value instanceof Enum<?> constant) {
-            json.writeString(constant.name().toLowerCase(Locale.ROOT));
-        } else {
-            json.writeString(value.toString());
+            case Record record -> write(json, components(record));
+            case Enum<?> constant -> json.writeString(constant.name().toLowerCase(Locale.ROOT));
+            default -> json.writeString(value.toString());
         }
     }
 

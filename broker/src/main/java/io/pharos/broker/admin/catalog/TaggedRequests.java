@@ -190,37 +190,40 @@ final class TaggedRequests {
     }
 
     private Edit editOf(Request request, ChangeTag tag) {
-        if (request instanceof CreateTopic create) {
-            return configEdit(request, new Key(CatalogKind.TOPIC, create.topic().name()), tag);
-        } else if (request instanceof CreateGroup create) {
-            return configEdit(request, new Key(CatalogKind.GROUP, create.group().name()), tag);
-        } else if (request instanceof DeleteTopicInBroker delete) {
-            return new Edit(request, List.of(new Key(CatalogKind.TOPIC, delete.topic())), Set.of());
-        } else if (request instanceof PurgeTopic purge) {
-            return new Edit(
-                    request, purge.dryRun() ? List.of() : List.of(new Key(CatalogKind.TOPIC, purge.topic())), Set.of());
-        } else if (request instanceof DeleteGroup delete) {
-            return new Edit(request, List.of(new Key(CatalogKind.GROUP, delete.groupName())), Set.of());
-        } else if (request instanceof SetQuota set) {
-            return quotaEdit(
-                    request, set.quota().subject(), set.quota().limits().keySet());
-        } else if (request instanceof DeleteQuota delete) {
-            return quotaEdit(request, delete.subject(), delete.limits());
-        } else if (request instanceof UpdateBrokerConfig) {
-            List<String> shared = requireNonNullElse(tag.fields(), List.of());
-            return new Edit(
-                    request,
-                    BrokerTables.parseSettings(
-                                    UTF_8.decode(request.body().duplicate()).toString())
-                            .keySet()
-                            .stream()
-                            .filter(shared::contains)
-                            .map(name -> new Key(CatalogKind.SETTING, name))
-                            .toList(),
-                    Set.of(BrokerTables.VALUE));
-        }
-        UserFields.Named named = sources.users().namedBy(request);
-        return new Edit(request, List.of(new Key(CatalogKind.USER, named.user())), named.fields());
+        return switch (request) {
+            case CreateTopic create ->
+                configEdit(request, new Key(CatalogKind.TOPIC, create.topic().name()), tag);
+            case CreateGroup create ->
+                configEdit(request, new Key(CatalogKind.GROUP, create.group().name()), tag);
+            case DeleteTopicInBroker delete ->
+                new Edit(request, List.of(new Key(CatalogKind.TOPIC, delete.topic())), Set.of());
+            case PurgeTopic purge ->
+                new Edit(
+                        request,
+                        purge.dryRun() ? List.of() : List.of(new Key(CatalogKind.TOPIC, purge.topic())),
+                        Set.of());
+            case DeleteGroup delete ->
+                new Edit(request, List.of(new Key(CatalogKind.GROUP, delete.groupName())), Set.of());
+            case SetQuota set ->
+                quotaEdit(request, set.quota().subject(), set.quota().limits().keySet());
+            case DeleteQuota delete -> quotaEdit(request, delete.subject(), delete.limits());
+            case UpdateBrokerConfig _ -> settingsEdit(request, requireNonNullElse(tag.fields(), List.of()));
+            default -> {
+                UserFields.Named named = sources.users().namedBy(request);
+                yield new Edit(request, List.of(new Key(CatalogKind.USER, named.user())), named.fields());
+            }
+        };
+    }
+
+    private static Edit settingsEdit(Request request, List<String> shared) {
+        String settings = UTF_8.decode(request.body().duplicate()).toString();
+        return new Edit(
+                request,
+                BrokerTables.parseSettings(settings).keySet().stream()
+                        .filter(shared::contains)
+                        .map(name -> new Key(CatalogKind.SETTING, name))
+                        .toList(),
+                Set.of(BrokerTables.VALUE));
     }
 
     private static Edit quotaEdit(Request request, QuotaSubject subject, Set<Limit> limits) {

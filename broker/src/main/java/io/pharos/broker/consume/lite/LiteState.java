@@ -99,22 +99,19 @@ final class LiteState {
 
     /** Returns false if the change is rejected. */
     boolean apply(LiteChange change) {
-        if (change instanceof LiteChange.OfName ofName) {
-            return applyToName(ofName);
-        }
-        if (change instanceof LiteChange.Subscribe subscribe) {
-            return subscribe(subscribe);
-        }
-        if (change instanceof LiteChange.Expire expire) {
-            return expire(expire);
-        }
-        if (change instanceof LiteChange.Unsubscribe unsubscribe) {
-            LiteChange.Client client = unsubscribe.client();
-            unsubscribe.names().forEach(name -> unsubscribe(view(client.topic()), client, name, unsubscribe.reset()));
-        } else if (change instanceof LiteChange.Forget forget) {
-            view(forget.topic()).groups.remove(forget.group());
-        }
-        return true;
+        return switch (change) {
+            case LiteChange.OfName ofName -> applyToName(ofName);
+            case LiteChange.Subscribe subscribe -> subscribe(subscribe);
+            case LiteChange.Expire expire -> expire(expire);
+            case LiteChange.Unsubscribe(LiteChange.Client client, List<String> names, boolean reset) -> {
+                names.forEach(name -> unsubscribe(view(client.topic()), client, name, reset));
+                yield true;
+            }
+            case LiteChange.Forget(String group, String topic) -> {
+                view(topic).groups.remove(group);
+                yield true;
+            }
+        };
     }
 
     private boolean applyToName(LiteChange.OfName change) {

@@ -128,33 +128,38 @@ final class PopState {
 
     /** Returns false if the change is rejected. */
     boolean apply(PopChange change) {
-        if (change instanceof PopChange.OfQueue ofQueue) {
-            PopQueue queue = find(ofQueue.queue());
-            if (queue == null) {
-                return false;
+        return switch (change) {
+            case PopChange.OfQueue ofQueue -> applyToQueue(ofQueue);
+            case PopChange.Seek(GroupQueue queue, long offset) -> seek(queue, offset);
+            case PopChange.Join join -> join(join);
+            case PopChange.Forget forget -> {
+                remove(forget::covers);
+                yield true;
             }
-            int before = queue.leaseCount();
-            long bytesBefore = queue.passedOverBytes();
-            boolean applied = ofQueue.applyTo(queue);
-            countLeases(ofQueue.queue().group(), queue.leaseCount() - (long) before);
-            passedOverBytes.addAndGet(queue.passedOverBytes() - bytesBefore);
-            changed.add(ofQueue.queue().withInstance(GroupQueue.SHARED));
-            return applied;
+            case PopChange.Leave(GroupTopic subscription, String clientId) -> {
+                leave(subscription, clientId);
+                yield true;
+            }
+            case PopChange.SeekAll(GroupQueue queue, long offset) -> {
+                Collection<Integer> numbers = instances.numbersOf(queue.groupTopic());
+                numbers.forEach(number -> seek(queue.withInstance(number), offset));
+                yield !numbers.isEmpty();
+            }
+        };
+    }
+
+    private boolean applyToQueue(PopChange.OfQueue change) {
+        PopQueue queue = find(change.queue());
+        if (queue == null) {
+            return false;
         }
-        if (change instanceof PopChange.Seek seek) {
-            return seek(seek.queue(), seek.offset());
-        } else if (change instanceof PopChange.Forget forget) {
-            remove(forget::covers);
-        } else if (change instanceof PopChange.Join join) {
-            return join(join);
-        } else if (change instanceof PopChange.Leave leave) {
-            leave(leave.subscription(), leave.clientId());
-        } else if (change instanceof PopChange.SeekAll all) {
-            Collection<Integer> numbers = instances.numbersOf(all.queue().groupTopic());
-            numbers.forEach(number -> seek(all.queue().withInstance(number), all.offset()));
-            return !numbers.isEmpty();
-        }
-        return true;
+        int before = queue.leaseCount();
+        long bytesBefore = queue.passedOverBytes();
+        boolean applied = change.applyTo(queue);
+        countLeases(change.queue().group(), queue.leaseCount() - (long) before);
+        passedOverBytes.addAndGet(queue.passedOverBytes() - bytesBefore);
+        changed.add(change.queue().withInstance(GroupQueue.SHARED));
+        return applied;
     }
 
     /** A group has either shared cursors in a topic, or instances. */

@@ -40,7 +40,8 @@ final class CodecTranscript {
 
     CodecTranscript(Class<?> type, int samples) {
         methods = Stream.of(type.getMethods())
-                .filter(method -> method.getDeclaringClass() == type || method.getName().equals("toExt"))
+                .filter(method ->
+                        method.getDeclaringClass() == type || method.getName().equals("toExt"))
                 .sorted(Comparator.comparing(Method::toString))
                 .toList();
         for (int seed = 0; seed < samples; seed++) {
