@@ -1,5 +1,5 @@
 /**
- * Assembles the broker. Its features are in the subpackages, by subject.
+ * Assembles the broker. Each subpackage is a layer, and each package in a layer is a subject with its features.
  *
  * <p>Pharos works around these habits of other clients. Go 2.1.2 hashes tags outside ASCII differently from Java, and
  * C++ 2.2.0 does so for all tags, so the broker computes the hashes from the subscribed tags. Go sends replies with an

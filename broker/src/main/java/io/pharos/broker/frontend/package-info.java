@@ -1,4 +1,4 @@
-/** Plugs front ends other than remoting into a broker. */
+/** What the modules {@code grpc} and {@code http} share. This package has the feature that gives them the broker. */
 @NullMarked
 package io.pharos.broker.frontend;
 

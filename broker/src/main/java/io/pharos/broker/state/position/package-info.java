@@ -1,5 +1,6 @@
 /**
- * Consumer positions, the history of the log that they refer to, and the rules for pulls and commits.
+ * The rules for pulls and commits, and the history of the log that a position refers to. The table that stores the
+ * offsets is in {@code offset}.
  *
  * <p>A position knows its history. {@code History} lists the breaks of the log and the deletions of topics, and each
  * starts a generation of the queues. A break stores only its log offset, from which a search finds where a queue ended.

@@ -1,4 +1,7 @@
-/** Lookups in the store that features share. Not part of the public API. */
+/**
+ * Opens the store and the state log for the other features, and finds single messages in them. The files themselves
+ * belong to the module {@code store}.
+ */
 @NullMarked
 package io.pharos.broker.storage.store;
 

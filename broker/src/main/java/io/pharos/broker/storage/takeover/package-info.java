@@ -1,4 +1,4 @@
-/** The check of a store that Apache RocketMQ wrote. Not public API. */
+/** Checks a store that Apache RocketMQ wrote, and imports its state. */
 @NullMarked
 package io.pharos.broker.storage.takeover;
 
