@@ -60,7 +60,7 @@ final class NameCompletion extends ClientCommand {
                 given++;
             } else if (option != null && option.arity().min() > 0) {
                 // Shared options may have moved behind the last word.
-                if (line[i].equals(words.get(words.size() - 1))) {
+                if (line[i].equals(words.getLast())) {
                     return option.paramLabel();
                 }
                 i++;

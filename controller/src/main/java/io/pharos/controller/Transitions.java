@@ -65,7 +65,7 @@ final class Transitions {
         List<GroupReplica> members = new ArrayList<>(group.members());
         GroupReplica known = memberOf(group, identity);
         if (known == null) {
-            long id = members.get(members.size() - 1).id() + 1;
+            long id = members.getLast().id() + 1;
             // A replica that was wiped comes back at its address.
             members.removeIf(member -> !member.inSync() && member.address().equals(identity.address()));
             members.add(newMember(id, identity, featureLevel));

@@ -265,7 +265,7 @@ final class FrameAssembler {
 
     private ByteBuf tail() {
         List<ByteBuf> collected = held();
-        return collected.get(collected.size() - 1);
+        return collected.getLast();
     }
 
     private void dropParts() {

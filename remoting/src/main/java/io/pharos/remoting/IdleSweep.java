@@ -21,7 +21,7 @@ final class IdleSweep {
             return;
         }
         connection.slot = -1;
-        ConnectionHandler last = connections.remove(connections.size() - 1);
+        ConnectionHandler last = connections.removeLast();
         if (last != connection) {
             connections.set(slot, last);
             last.slot = slot;

@@ -107,7 +107,7 @@ public final class Found {
 
     /** Whether the last record is in this segment, which is therefore retained. */
     boolean holds(Segment segment) {
-        return !retained.isEmpty() && retained.get(retained.size() - 1) == segment;
+        return !retained.isEmpty() && retained.getLast() == segment;
     }
 
     /** The total size of the buffers. */
@@ -134,7 +134,7 @@ public final class Found {
 
     @SuppressWarnings("ReferenceEquality")
     private void addFromBlock(ByteBuffer view) {
-        ByteBuffer last = buffers.isEmpty() ? null : buffers.get(buffers.size() - 1);
+        ByteBuffer last = buffers.isEmpty() ? null : buffers.getLast();
         byte[] block = view.array();
         if (last != null && last.array() == block && view.arrayOffset() == last.arrayOffset() + last.limit()) {
             last.limit(last.limit() + view.limit());
@@ -151,7 +151,7 @@ public final class Found {
             retained.add(segment);
         }
         if (known && lastEnd == physical) {
-            ByteBuffer last = buffers.get(buffers.size() - 1);
+            ByteBuffer last = buffers.getLast();
             last.limit(last.limit() + size);
         } else {
             int index = segment.index(physical);

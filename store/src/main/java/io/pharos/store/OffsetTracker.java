@@ -163,9 +163,7 @@ final class OffsetTracker {
             awaitingReplicas.clear();
             return policy == AckPolicy.CONFIRMED ? everywhere : stored;
         }
-        long end = acknowledged.isEmpty()
-                ? 0
-                : acknowledged.get(acknowledged.size() - 1).end();
+        long end = acknowledged.isEmpty() ? 0 : acknowledged.getLast().end();
         while (!awaitingReplicas.isEmpty() && awaitingReplicas.getFirst().end <= Math.max(everywhere, overdue)) {
             end = Math.max(end, awaitingReplicas.removeFirst().end);
         }

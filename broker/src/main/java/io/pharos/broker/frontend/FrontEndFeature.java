@@ -211,16 +211,13 @@ public final class FrontEndFeature implements Feature, BrokerCore {
 
     /** The request as a broker decodes it, without the fields that it has no place for. */
     private static Request decoded(Request request) {
-        if (request instanceof PushPop push) {
-            return decoded(push.pop());
-        }
-        if (request instanceof KeyedSend keyed) {
-            return keyed.send();
-        }
-        if (request instanceof NamedPop named) {
-            return named.pop();
-        }
-        return request instanceof RenewLease renewal ? renewal.change() : request;
+        return switch (request) {
+            case PushPop push -> decoded(push.pop());
+            case KeyedSend keyed -> keyed.send();
+            case NamedPop named -> named.pop();
+            case RenewLease renewal -> renewal.change();
+            default -> request;
+        };
     }
 
     private static List<Resource> resources(GrpcCall call) {

@@ -104,7 +104,7 @@ final class Assignment {
     private AssignedQueue add(MessageQueue id) {
         return context.queues.computeIfAbsent(
                 id,
-                unused -> new AssignedQueue(
+                _ -> new AssignedQueue(
                         id,
                         context.settings
                                 .subscriptions()

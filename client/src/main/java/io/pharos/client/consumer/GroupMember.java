@@ -271,7 +271,7 @@ final class GroupMember {
     private void watch(String topic) {
         watches.computeIfAbsent(
                 topic,
-                unused -> context.client
+                _ -> context.client
                         .routes()
                         .watch(topic, route -> context.guard.run(() -> routeChanged(topic, route))));
     }

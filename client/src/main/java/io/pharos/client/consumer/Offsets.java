@@ -42,7 +42,7 @@ final class Offsets {
         if (readable.isEmpty() && !initialQueues.containsKey(topic)) {
             missingTopics.add(topic);
         }
-        initialQueues.computeIfAbsent(topic, unused -> readable).retainAll(readable);
+        initialQueues.computeIfAbsent(topic, _ -> readable).retainAll(readable);
     }
 
     /** Only a broker reports a deletion, because the client keeps a topic's last route. */

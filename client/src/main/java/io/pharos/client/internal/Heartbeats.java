@@ -75,7 +75,7 @@ public final class Heartbeats {
         peers.keySet().retainAll(addresses);
         long now = context.clock().monotonicNanos();
         for (String address : addresses) {
-            Peer peer = peers.computeIfAbsent(address, unused -> new Peer());
+            Peer peer = peers.computeIfAbsent(address, _ -> new Peer());
             if (peer.last.isDone() && (!peer.registered || now - peer.sentNanos >= PERIOD_NANOS)) {
                 peer.sentNanos = now;
                 send(address, peer);

@@ -66,7 +66,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     @Override
     public synchronized Runnable watchLag(String group, String topic, LongSupplier lag) {
         List<String> key = List.of(group, topic);
-        lags.computeIfAbsent(key, unused -> {
+        lags.computeIfAbsent(key, _ -> {
                     List<LongSupplier> consumers = new CopyOnWriteArrayList<>();
                     return new LagGauge(
                             Gauge.builder("pharos.consumer.lag", () -> sum(consumers))

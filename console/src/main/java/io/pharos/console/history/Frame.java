@@ -59,7 +59,7 @@ final class Frame {
                 }
             }
         }
-        Frame last = frames.get(frames.size() - 1);
+        Frame last = frames.getLast();
         return new Frame(
                 frames.get(0).startNanos,
                 last.endNanos,

@@ -117,7 +117,7 @@ public final class Routes implements RouteSource {
             BrokerIdentity identity, int version, boolean compressed, ByteBuffer body) {
         LiveBroker broker = table.live().find(identity.cluster(), identity.address());
         List<KnownBody> known = broker == null ? List.of() : broker.applied().bodies();
-        return decoder.decode(version, compressed, body, known.isEmpty() ? null : known.get(known.size() - 1));
+        return decoder.decode(version, compressed, body, known.isEmpty() ? null : known.getLast());
     }
 
     /**

@@ -28,7 +28,7 @@ final class WatchedTopic {
     synchronized boolean remove(Subscription subscription) {
         int slot = subscription.slot;
         if (slot >= 0) {
-            Subscription last = subscriptions.remove(subscriptions.size() - 1);
+            Subscription last = subscriptions.removeLast();
             if (last != subscription) {
                 subscriptions.set(slot, last);
                 last.slot = slot;

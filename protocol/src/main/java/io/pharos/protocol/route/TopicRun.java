@@ -87,7 +87,7 @@ public final class TopicRun {
 
     /** Whether the next topic would start a new run. If not, this run is the end of a table. */
     boolean isComplete() {
-        return endsRun(topics.get(topics.size() - 1).name(), topics.size());
+        return endsRun(topics.getLast().name(), topics.size());
     }
 
     /** The encoded size of one entry. */

@@ -67,7 +67,7 @@ final class Connections implements PharosConnections, DisposableBean {
                 ? new PharosTemplate(beans.getBean(Producer.class), converter)
                 : templates.computeIfAbsent(
                         name,
-                        unused -> new PharosTemplate(
+                        _ -> new PharosTemplate(
                                 Producers.builder(client, properties.producer()).start(), converter));
     }
 

@@ -53,7 +53,7 @@ public final class IndexLoader {
         List<IndexFile> kept = new ArrayList<>();
         boolean trusted = true;
         for (IndexFile file : found) {
-            boolean last = file == found.get(found.size() - 1);
+            boolean last = file == found.getLast();
             boolean torn = crashed && (last || file.header().endMillis() > checkpoint.indexMillis());
             if (trusted && isUsable(file, kept, torn)) {
                 kept.add(file);
@@ -98,8 +98,8 @@ public final class IndexLoader {
         if (header.isEmpty()) {
             return false;
         }
-        boolean follows = before.isEmpty()
-                || header.begin() >= before.get(before.size() - 1).header().end();
+        boolean follows =
+                before.isEmpty() || header.begin() >= before.getLast().header().end();
         boolean whole = torn || (file.isPlausible() && header.end() < log.end());
         if (follows && whole && header.begin() < log.end()) {
             return true;

@@ -153,7 +153,7 @@ public final class KeyIndex {
         if (existing != null) {
             return existing;
         }
-        IndexFile last = files.isEmpty() ? null : files.get(files.size() - 1);
+        IndexFile last = files.isEmpty() ? null : files.getLast();
         IndexBuilder created = last == null ? builder(LogScanner.from(log, log.start()), null) : resumeIn(last);
         newest = created;
         return created;
@@ -230,7 +230,7 @@ public final class KeyIndex {
     /** Returns the header that describes the last indexed message; null if there is none. */
     public @Nullable IndexHeader last() {
         List<IndexFile> now = files;
-        return now.isEmpty() ? null : now.get(now.size() - 1).header();
+        return now.isEmpty() ? null : now.getLast().header();
     }
 
     /**

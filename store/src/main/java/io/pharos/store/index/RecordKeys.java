@@ -71,7 +71,7 @@ public final class RecordKeys {
             for (int i = 0; i < members.count(); i++) {
                 read(members.copySentProperties(i, properties), prefix, true);
             }
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // No search could return its messages. The first read of the queue reports the record.
         }
         int[] once = distinct(hashes, count);

@@ -77,10 +77,9 @@ public final class CommitLog implements AutoCloseable {
                 Files.delete(file);
                 continue;
             }
-            if (!segments.isEmpty() && segments.get(segments.size() - 1).end() != start) {
-                throw new IOException(
-                        "between " + segments.get(segments.size() - 1).file() + " and " + file
-                                + " a segment is missing; put it back, or move what is before the gap away");
+            if (!segments.isEmpty() && segments.getLast().end() != start) {
+                throw new IOException("between " + segments.getLast().file() + " and " + file
+                        + " a segment is missing; put it back, or move what is before the gap away");
             }
             if (length < segmentBytes) {
                 report.add("the last segment " + file + " had " + length + " of " + segmentBytes

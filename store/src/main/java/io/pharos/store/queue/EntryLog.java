@@ -391,8 +391,7 @@ final class EntryLog {
     /** Whether a file is missing between two others. */
     boolean hasGap() throws IOException {
         List<Long> starts = files.starts();
-        return !starts.isEmpty()
-                && starts.get(starts.size() - 1) - starts.get(0) >= (long) starts.size() * files.fileEntries();
+        return !starts.isEmpty() && starts.getLast() - starts.get(0) >= (long) starts.size() * files.fileEntries();
     }
 
     /** Whether an entry's message is after the log's first one, so that the log may still have its predecessor. */

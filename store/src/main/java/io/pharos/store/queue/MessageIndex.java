@@ -95,7 +95,7 @@ record MessageIndex(EntryLog entries) implements QueueIndex {
         QueueFiles files = entries.files();
         List<Long> starts = files.starts();
         long last = known.next() - 1;
-        if (starts.isEmpty() || starts.get(starts.size() - 1) < files.start(last)) {
+        if (starts.isEmpty() || starts.getLast() < files.start(last)) {
             return true;
         }
         long begin = starts.get(0);

@@ -365,7 +365,7 @@ public final class Queues {
                 }
                 queue.write(before);
                 if (queue.isWritten()) {
-                    left.remove(left.size() - 1);
+                    left.removeLast();
                 }
                 openFiles.trim();
             }

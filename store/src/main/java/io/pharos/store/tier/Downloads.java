@@ -94,7 +94,7 @@ final class Downloads {
             return known;
         }
         long from = blocks.get(0).position();
-        int length = (int) (blocks.get(blocks.size() - 1).end() - from);
+        int length = (int) (blocks.getLast().end() - from);
         CompletableFuture<byte[]> range = new CompletableFuture<>();
         try {
             threads.execute(() -> {

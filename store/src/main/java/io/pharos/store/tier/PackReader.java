@@ -102,7 +102,7 @@ public final class PackReader {
                     .forEach((queue, runs) -> spans.add(new QueueSpan(
                             queue,
                             runs.get(0).first(),
-                            runs.get(runs.size() - 1).end(),
+                            runs.getLast().end(),
                             pack.from(),
                             runs.stream().mapToLong(QueueSlice::bytes).sum())));
         }
@@ -194,8 +194,7 @@ public final class PackReader {
         while (next < all.size()) {
             List<Block> range = range(all, next, all.size() - 1);
             long from = range.get(0).position();
-            byte[] bytes = objects.get(
-                    pack.key(), from, (int) (range.get(range.size() - 1).end() - from));
+            byte[] bytes = objects.get(pack.key(), from, (int) (range.getLast().end() - from));
             for (Block block : range) {
                 if (!block.matches(block.slice(bytes, from))) {
                     throw new CorruptPackException(pack, block.position());

@@ -96,7 +96,7 @@ public final class PackWriter {
             spans.add(new QueueSpan(
                     queue,
                     own.get(0).first(),
-                    own.get(own.size() - 1).end(),
+                    own.getLast().end(),
                     logOffset,
                     own.stream().mapToLong(QueueSlice::bytes).sum()));
             topicBits |= Pack.bitOf(queue.topic());
@@ -107,7 +107,7 @@ public final class PackWriter {
         int number = blocks.size();
         long millis = record.storeMillis();
         long end = InnerBatch.endOffset(record);
-        QueueSlice last = own.isEmpty() ? null : own.get(own.size() - 1);
+        QueueSlice last = own.isEmpty() ? null : own.getLast();
         if (last != null && last.block() == number) {
             own.set(
                     own.size() - 1,

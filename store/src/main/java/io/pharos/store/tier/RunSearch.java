@@ -21,11 +21,11 @@ final class RunSearch {
     /** A run, with its pack and all runs of its queue in that pack. */
     record Hit(Pack pack, List<QueueSlice> runs, QueueSlice run) {
         int lastBlock() {
-            return runs.get(runs.size() - 1).block();
+            return runs.getLast().block();
         }
 
         long end() {
-            return runs.get(runs.size() - 1).end();
+            return runs.getLast().end();
         }
     }
 
@@ -130,7 +130,7 @@ final class RunSearch {
         for (int i = packs.size() - 1; i >= 0; i--) {
             List<QueueSlice> runs = reader.runs(packs.get(i), queue);
             if (!runs.isEmpty()) {
-                return runs.get(runs.size() - 1).end();
+                return runs.getLast().end();
             }
         }
         return 0;

@@ -197,11 +197,11 @@ public final class TierReader {
             prefetching.execute(() -> {
                 try {
                     task.run();
-                } catch (IOException ignored) {
+                } catch (IOException _) {
                     // The read that needs these blocks fails too, and reports it.
                 }
             });
-        } catch (RejectedExecutionException ignored) {
+        } catch (RejectedExecutionException _) {
             // The blocks are downloaded when they are read.
         }
     }

@@ -125,7 +125,7 @@ public record BrokerUsers(AdminClient client, String address) {
     private List<UserDetails> read(boolean sealed) {
         List<UserDetails> all = new ArrayList<>();
         while (true) {
-            String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
+            String after = all.isEmpty() ? "" : all.getLast().name();
             Optional<List<UserDetails>> page = client.find(
                     address,
                     new ListUsers(after, sealed),

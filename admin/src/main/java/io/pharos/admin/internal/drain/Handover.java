@@ -300,9 +300,7 @@ final class Handover {
         do {
             List<ListTimers.Timer> page =
                     source.read(new ListTimers(Collections.max(List.of(nextTimer, earliest))), ListTimers::decodePage);
-            nextTimer = page.isEmpty()
-                    ? TimerKey.FIRST
-                    : page.get(page.size() - 1).key().next();
+            nextTimer = page.isEmpty() ? TimerKey.FIRST : page.getLast().key().next();
             source.client()
                     .map(
                             page.stream()

@@ -177,7 +177,7 @@ public final class DeadLetterResend {
                 }
             } catch (AdminException failure) {
                 if (!done.isEmpty()) {
-                    mark(queue, byOffset, done, done.get(done.size() - 1) + 1);
+                    mark(queue, byOffset, done, done.getLast() + 1);
                 }
                 throw failure;
             }

@@ -67,7 +67,7 @@ public final class TransactionAdmin {
                     open.producerGroup(),
                     Instant.ofEpochMilli(open.storeMillis()),
                     open.checks())));
-            from = page.get(page.size() - 1).offset() + 1;
+            from = page.getLast().offset() + 1;
         }
         return all;
     }

@@ -33,6 +33,6 @@ public final class ExtensionPoint<T> {
     /** The last extension, for a point that takes one. */
     public T orElse(T absent) {
         List<T> all = extensions;
-        return all.isEmpty() ? absent : all.get(all.size() - 1);
+        return all.isEmpty() ? absent : all.getLast();
     }
 }

@@ -54,7 +54,7 @@ final class AppendedRanges {
                 unfinished.add(range);
                 end = offset;
             }
-            long[] last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            long[] last = merged.isEmpty() ? null : merged.getLast();
             if (last != null && range.from <= last[1] + MAX_GAP_BYTES) {
                 last[1] = Math.max(last[1], end);
             } else {

@@ -53,7 +53,7 @@ final class ThrottleStats {
         if (counts == null) {
             counts = series.computeIfAbsent(
                     series.size() < MAX_SERIES ? key : new Key(usage.kind(), OTHERS, limit),
-                    unused -> new Counts(new LongAdder(), new LongAdder(), new LongAdder(), new AtomicLong(now)));
+                    _ -> new Counts(new LongAdder(), new LongAdder(), new LongAdder(), new AtomicLong(now)));
         }
         long next = counts.nextLogNanos.get();
         if (now - next >= 0 && counts.nextLogNanos.compareAndSet(next, now + LOG_PERIOD_NANOS) && logLimiter.allows()) {

@@ -37,7 +37,7 @@ final class Usages {
         }
         Usage usage = known.get(name);
         if (usage == null) {
-            usage = known.computeIfAbsent(name, unused -> new Usage(kind, name));
+            usage = known.computeIfAbsent(name, _ -> new Usage(kind, name));
         }
         usage.refresh(table, clock);
         return usage;

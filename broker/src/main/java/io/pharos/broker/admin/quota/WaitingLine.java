@@ -78,7 +78,7 @@ final class WaitingLine {
         if (granted > 0) {
             bucket.charge(granted, now);
         } else {
-            places.computeIfAbsent(place, unused -> new LinkedHashSet<>()).add(reader);
+            places.computeIfAbsent(place, _ -> new LinkedHashSet<>()).add(reader);
             scheduleTick();
         }
         return granted;

@@ -105,8 +105,7 @@ public final class ClientHandlers {
         ConsumerGroup group = clients.group(request.consumerGroup());
         List<String> differences = group == null ? List.of() : group.differences();
         // The last sentence is about a member; the first may count messages, and so keeps changing.
-        String difference =
-                differences.isEmpty() ? GetConsumerListByGroup.NO_DIFFERENCE : differences.get(differences.size() - 1);
+        String difference = differences.isEmpty() ? GetConsumerListByGroup.NO_DIFFERENCE : differences.getLast();
         return new Reply(ResponseCode.SUCCESS, null, ExtFields.of(GetConsumerListByGroup.DIFFERENCE, difference), ids);
     }
 

@@ -84,7 +84,7 @@ final class DuplicateClientIds {
     synchronized void add(Session session) {
         List<Session> same = sessions.computeIfAbsent(session.clientId, id -> new ArrayList<>(1));
         if (!same.isEmpty()) {
-            pair(same.get(same.size() - 1), session);
+            pair(same.getLast(), session);
         }
         same.add(session);
     }

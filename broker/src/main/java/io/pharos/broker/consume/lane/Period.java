@@ -64,7 +64,7 @@ record Period(String lane, List<LaneRule> rules, long end, Phase phase, HandBack
     }
 
     LaneRule lastRule() {
-        return rules.get(rules.size() - 1);
+        return rules.getLast();
     }
 
     /** Whether the lane may still be owed messages of it. */

@@ -17,7 +17,7 @@ record Remainder(int queueId, List<Long> bounds, long baseOffset) {
     }
 
     long end() {
-        return bounds.get(bounds.size() - 1);
+        return bounds.getLast();
     }
 
     boolean contains(long queueOffset) {

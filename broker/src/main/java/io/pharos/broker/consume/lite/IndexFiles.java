@@ -79,7 +79,7 @@ final class IndexFiles {
         for (FileChannel file : open.values()) {
             try {
                 file.close();
-            } catch (IOException ignored) {
+            } catch (IOException _) {
                 // A snapshot flushes the file, and reports a failed write.
             }
         }

@@ -191,7 +191,7 @@ final class LiteIndex {
     void tryFlush() {
         try {
             flush();
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // Logged, and the entries stay in memory.
         }
     }

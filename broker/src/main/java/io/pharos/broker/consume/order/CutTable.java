@@ -55,7 +55,7 @@ public final class CutTable implements EncodedComponent {
 
     Cut latest(String topic) {
         List<Cut> cuts = of(topic);
-        return cuts.isEmpty() ? Cut.NONE : cuts.get(cuts.size() - 1);
+        return cuts.isEmpty() ? Cut.NONE : cuts.getLast();
     }
 
     /** The formulas that the moves of a topic have recorded. */

@@ -33,7 +33,7 @@ public final class EpochHistory {
     /** The epoch of the last record of a log; 0 for none. */
     public long lastEpoch(long end) {
         List<Epoch> held = before(end);
-        return held.isEmpty() ? 0 : held.get(held.size() - 1).number();
+        return held.isEmpty() ? 0 : held.getLast().number();
     }
 
     /** Durably starts an epoch at the log's end. */

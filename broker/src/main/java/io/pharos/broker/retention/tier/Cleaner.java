@@ -55,7 +55,7 @@ final class Cleaner {
         return key.startsWith(PackName.PREFIX)
                 && tombstone.abandonedMillis() < 0
                 && !backups.isEmpty()
-                && tombstone.offset() >= backups.get(backups.size() - 1).offset();
+                && tombstone.offset() >= backups.getLast().offset();
     }
 
     /** Returns whether more is due. */

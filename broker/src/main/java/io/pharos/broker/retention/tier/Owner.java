@@ -67,8 +67,8 @@ record Owner(ObjectCatalog.Identity identity, String broker) {
     private static IOException missing(ObjectStore objects, ObjectCatalog catalog, String broker) throws IOException {
         List<Pack> packs = catalog.packs();
         String newest = packs.isEmpty()
-                ? catalog.backups().get(catalog.backups().size() - 1).key()
-                : packs.get(packs.size() - 1).key();
+                ? catalog.backups().getLast().key()
+                : packs.getLast().key();
         if (objects.head(newest).isEmpty()) {
             return new IOException(
                     objects.url() + " lacks the object " + KEY + ", so it is not where this broker has uploaded its"

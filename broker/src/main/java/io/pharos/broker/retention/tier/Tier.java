@@ -262,7 +262,7 @@ final class Tier implements MasterService, AutoCloseable {
                 oldest < 0 ? 0 : Math.max(0, store.readableTo() - Math.max(store.logStart(), catalog.uploadedTo())),
                 oldest < 0 ? 0 : Math.max(0, clock.wallMillis() - oldest),
                 catalog.tombstones().size(),
-                backups.isEmpty() ? 0 : backups.get(backups.size() - 1).millis(),
+                backups.isEmpty() ? 0 : backups.getLast().millis(),
                 packs.isEmpty()
                         ? 0
                         : Math.max(

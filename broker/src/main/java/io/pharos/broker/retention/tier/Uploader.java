@@ -136,7 +136,7 @@ final class Uploader {
         if (!context.settings().backup() || stored.isEmpty()) {
             return context.settings().backup();
         }
-        ObjectCatalog.Backup last = stored.get(stored.size() - 1);
+        ObjectCatalog.Backup last = stored.getLast();
         boolean holdsPacks = log.catalog().tombstones().entrySet().stream()
                 .anyMatch(tombstone -> Cleaner.waitsForBackup(tombstone.getKey(), tombstone.getValue(), stored));
         long oldest = holdsPacks || last.offset() < local.start() ? last.millis() : backups.oldestMillis(last.offset());

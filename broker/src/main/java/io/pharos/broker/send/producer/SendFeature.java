@@ -120,7 +120,7 @@ public final class SendFeature implements Feature {
                     "reply not delivered: several users are connected with the client id [" + Quoted.bounded(clientId)
                             + "]; give the requester an instanceName of its own");
         }
-        return connections.isEmpty() ? null : connections.get(connections.size() - 1);
+        return connections.isEmpty() ? null : connections.getLast();
     }
 
     private static RequestDescriptor<SendMessage> describe(RequestSpec<SendMessage> spec) {

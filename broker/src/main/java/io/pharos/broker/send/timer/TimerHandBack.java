@@ -54,7 +54,7 @@ record TimerHandBack(MessageStore store, StateWriter state, TimerTable table, Ti
             }
             WayBack.await(copies.stream().map(copy -> state.append(copy, false)).toList());
             WayBack.await(List.of(timers.remove(replaced).toCompletableFuture()));
-            page = timers.list(page.get(page.size() - 1).key().next());
+            page = timers.list(page.getLast().key().next());
         }
     }
 
@@ -94,7 +94,7 @@ record TimerHandBack(MessageStore store, StateWriter state, TimerTable table, Ti
             if (page.stream().anyMatch(timer -> (timer.key().id() & TimedMessages.APACHE_ID) == 0)) {
                 return;
             }
-            page = table.listWithClaimed(page.get(page.size() - 1).key().next());
+            page = table.listWithClaimed(page.getLast().key().next());
         }
         table.importAgain();
     }

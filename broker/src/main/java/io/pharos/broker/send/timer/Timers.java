@@ -338,7 +338,7 @@ public final class Timers implements MasterService {
                             .equals(topic))
                     .forEach(visitor);
             read += page.size();
-            next = page.get(page.size() - 1).key().next();
+            next = page.getLast().key().next();
         }
         return false;
     }

@@ -40,7 +40,7 @@ record WaitingTimers(TimerTable table, Parking parking) implements WaitingMessag
                     .flatMap(timer -> Stream.ofNullable(timer.record()))
                     .filter(record -> parking.waitsFor(topics, record) && !table.isOrphan(record))
                     .toList());
-            batch = table.listWithClaimed(batch.get(batch.size() - 1).key().next());
+            batch = table.listWithClaimed(batch.getLast().key().next());
         }
     }
 }

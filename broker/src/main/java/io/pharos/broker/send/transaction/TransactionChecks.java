@@ -136,7 +136,7 @@ final class TransactionChecks implements ScheduledWork, MasterService {
     synchronized void report() {
         for (List<Long> ended = table.unreported(0, OFFSETS_PER_OP);
                 !ended.isEmpty();
-                ended = table.unreported(ended.get(ended.size() - 1) + 1, OFFSETS_PER_OP)) {
+                ended = table.unreported(ended.getLast() + 1, OFFSETS_PER_OP)) {
             CompletableFuture<Appended> unused = state.append(transactions.op(ended), false);
         }
         table.resumeOffsets().forEach(progress::accept);

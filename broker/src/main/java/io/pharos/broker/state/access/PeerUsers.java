@@ -189,7 +189,7 @@ final class PeerUsers {
                     return users;
                 }
                 page.stream().filter(user -> !Account.isInFile(user.source())).forEach(users::add);
-                after = page.get(page.size() - 1).name();
+                after = page.getLast().name();
             }
         } catch (Peers.Refused refused) {
             if (refused.code() == ResponseCode.NO_PERMISSION || refused.code() == ResponseCode.SYSTEM_ERROR) {

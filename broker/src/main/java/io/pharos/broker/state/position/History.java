@@ -74,8 +74,7 @@ public final class History {
 
     /** Adds the deletion of a topic by a record. Each replica derives the same generation. */
     public synchronized void deleted(String topic, long logOffset, long nowMillis) {
-        String before =
-                ofLog.isEmpty() ? FIRST : ofLog.get(ofLog.size() - 1).event.generation();
+        String before = ofLog.isEmpty() ? FIRST : ofLog.getLast().event.generation();
         String generation = Long.toHexString(Hashes.of(logOffset, before, topic));
         add(new Break(generation, Break.Cause.DELETION, logOffset, nowMillis), topic);
     }
@@ -147,7 +146,7 @@ public final class History {
     }
 
     static String generation(List<Break> breaks) {
-        return breaks.isEmpty() ? FIRST : breaks.get(breaks.size() - 1).generation();
+        return breaks.isEmpty() ? FIRST : breaks.getLast().generation();
     }
 
     /** Whether a generation is one of this history, and not of an abandoned or forgotten one. */

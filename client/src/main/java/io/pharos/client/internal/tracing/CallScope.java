@@ -58,7 +58,7 @@ public final class CallScope {
         }
         CallScope before = CURRENT.get();
         CURRENT.set(this);
-        Observer.Scope trace = hasOneTrace ? all.get(all.size() - 1).enter() : Observer.Scope.NONE;
+        Observer.Scope trace = hasOneTrace ? all.getLast().enter() : Observer.Scope.NONE;
         return () -> {
             trace.close();
             CURRENT.set(before);

@@ -96,7 +96,7 @@ public final class Observations implements Observer {
             };
         } catch (RuntimeException failure) {
             handlerFailed(failure);
-            return unused -> {};
+            return _ -> {};
         }
     }
 

@@ -80,7 +80,7 @@ public record StoreRuns(List<Run> runs, long floor, State state, String ownName)
     }
 
     public @Nullable Run latest() {
-        return runs.isEmpty() ? null : runs.get(runs.size() - 1);
+        return runs.isEmpty() ? null : runs.getLast();
     }
 
     public boolean isChosen() {
