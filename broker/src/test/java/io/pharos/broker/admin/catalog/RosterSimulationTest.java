@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>A copy whose original has not been seen since cannot be told from a moved disk, so it starts only beside its running original.
  */
 @Tag(Tags.SCALED)
-class MembershipSimulationTest {
+class RosterSimulationTest {
     private static final int STEPS = 250;
     private static final int MAX_SKEW_STEPS = 3;
     private static final List<String> NAMES = List.of("a", "b", "c");

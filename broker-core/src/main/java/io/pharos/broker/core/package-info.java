@@ -1,0 +1,2 @@
+/** The layer that features plug into. It depends on no feature. */
+package io.pharos.broker.core;

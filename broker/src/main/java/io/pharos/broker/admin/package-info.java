@@ -1,0 +1,2 @@
+/** The highest layer: what operators change, limit and inspect. */
+package io.pharos.broker.admin;
