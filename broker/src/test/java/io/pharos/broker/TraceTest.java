@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.pharos.protocol.broker.CreateGroup;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.SendBack;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.UpdateConsumerOffset;
 import io.pharos.protocol.extension.FindWaitingMessages;
@@ -46,6 +47,26 @@ class TraceTest {
                 assertThat(kinds(group.rig.ask(slave, new TraceMessage("T", "plain", true))))
                         .containsExactly("sent", "stored", "passed");
             });
+        }
+    }
+
+    /** Readers sort by time, which does not separate the events of one millisecond. */
+    @Test
+    void pastEventsOfAllGroupsAreInTheOrderOfTheLog() throws Exception {
+        try (DeferredRig rig = new DeferredRig(folder)) {
+            rig.send("twice");
+            long offset = rig.records(DeferredRig.TOPIC).getFirst().physicalOffset();
+            for (String group : List.of("c", "a", "b")) {
+                rig.ask(new CreateGroup(GroupConfig.of(group)));
+                rig.ask(new UpdateConsumerOffset(group, DeferredRig.TOPIC, 0, 1));
+                rig.ask(new SendBack(offset, group, group.equals("a") ? -1 : 18, null, null, false, 16));
+            }
+            rig.send("twice");
+
+            await().untilAsserted(() -> assertThat(TraceEvent.decode(rig.ask(new TraceMessage(DeferredRig.TOPIC, "twice", true)).body()))
+                    .filteredOn(event -> event.millis() != TraceEvent.NOW)
+                    .map(event -> (event.kind().text() + " " + event.group()).strip())
+                    .containsExactly("sent", "stored", "retried c", "dead a", "retried b", "sent", "stored"));
         }
     }
 

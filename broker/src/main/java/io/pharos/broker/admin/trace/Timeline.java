@@ -43,7 +43,11 @@ final class Timeline {
     private final GroupStates states;
     private final String topic;
     private final String id;
-    private final List<TraceEvent> events = new ArrayList<>();
+
+    /** By the log offset of their record. The order of the log is the only one among the events of one millisecond. */
+    private final Map<Long, List<TraceEvent>> pastEvents = new TreeMap<>();
+
+    private final List<TraceEvent> presentStates = new ArrayList<>();
 
     Timeline(MessageSearch search, GroupStates states, String topic, String id) {
         this.search = search;
@@ -73,7 +77,7 @@ final class Timeline {
         for (MessageRecord record : records.values()) {
             addArrival(record, record.physicalOffset() == records.firstKey());
             if (isQueued(record)) {
-                add(Kind.STORED, record.storeMillis(), "", placeOf(record));
+                addPast(record, Kind.STORED, record.storeMillis(), "", placeOf(record));
                 queued.add(record);
             } else {
                 addParked(
@@ -85,7 +89,7 @@ final class Timeline {
         if (!queued.isEmpty()) {
             addGroups(queued, groups);
         }
-        return events;
+        return events();
     }
 
     private boolean isQueued(MessageRecord record) {
@@ -108,21 +112,20 @@ final class Timeline {
         if (isFirst || !(isRelease(record) || isCommit(record) || isDiscard(record))) {
             String name = property(record, "__BORNHOST");
             String producers = property(record, MessageProperties.PRODUCER_GROUP);
-            add(
-                    Kind.SENT,
+            addPast(record, Kind.SENT,
                     record.bornMillis(),
                     "",
                     "by " + record.bornHost() + (name.isEmpty() ? "" : " (" + Quoted.bounded(name) + ")")
                             + (producers.isEmpty() ? "" : " of producer group " + Quoted.bounded(producers)));
         }
         if (isCommit(record)) {
-            add(Kind.COMMITTED, record.storeMillis(), "", "the transaction was committed");
+            addPast(record, Kind.COMMITTED, record.storeMillis(), "", "the transaction was committed");
         }
     }
 
     private void addParked(MessageRecord record, boolean isWaiting, Collection<MessageRecord> later) {
         if (isDiscard(record)) {
-            add(Kind.DISCARDED, record.storeMillis(), "", "no producer decided the transaction in time");
+            addPast(record, Kind.DISCARDED, record.storeMillis(), "", "no producer decided the transaction in time");
             return;
         }
         boolean isHalf = record.topic().equals(TransactionFormat.HALF_TOPIC);
@@ -131,22 +134,18 @@ final class Timeline {
                 ? "as a half message"
                 : "until " + search.dueTime(record)
                         + (name == null ? "" : ", as the timer " + Quoted.bounded(name.text()));
-        add(Kind.WAITING, record.storeMillis(), "", reason);
+        addPast(record, Kind.WAITING, record.storeMillis(), "", reason);
         if (isWaiting) {
-            add(Kind.WAITING, TraceEvent.NOW, "", isHalf ? "for the producer's decision" : reason);
+            addPresent(Kind.WAITING, "", isHalf ? "for the producer's decision" : reason);
         } else if (later.stream().noneMatch(next -> succeeds(next, record))) {
             if (search.isIncomplete()) {
-                add(
-                        Kind.UNKNOWN,
-                        TraceEvent.NOW,
+                addPresent(Kind.UNKNOWN,
                         "",
                         "it no longer waits, and the search for its successor reached a limit");
             } else if (isHalf) {
-                add(Kind.ROLLED_BACK, TraceEvent.NOW, "", "the transaction has ended without a commit");
+                addPresent(Kind.ROLLED_BACK, "", "the transaction has ended without a commit");
             } else {
-                add(
-                        Kind.REMOVED,
-                        TraceEvent.NOW,
+                addPresent(Kind.REMOVED,
                         "",
                         "it was " + (name == null ? "" : "replaced, cancelled or ")
                                 + "recalled, or a drain moved it to another broker");
@@ -178,14 +177,14 @@ final class Timeline {
     List<TraceEvent> buildCopies(Collection<String> groups) {
         List<MessageRecord> delayed = search.delayed(id);
         groups.forEach(group -> addGroup(group, List.of(), Map.of(), delayed));
-        return events;
+        return events();
     }
 
     private void addGroups(List<MessageRecord> queued, Collection<String> groups) {
         if (groups.isEmpty()) {
-            add(Kind.PENDING, TraceEvent.NOW, "", "no consumer group reads this topic here");
+            addPresent(Kind.PENDING, "", "no consumer group reads this topic here");
         } else if (queued.size() > MAX_RECORDS) {
-            add(Kind.UNKNOWN, TraceEvent.NOW, "", "only the last " + MAX_RECORDS + " records have their states shown");
+            addPresent(Kind.UNKNOWN, "", "only the last " + MAX_RECORDS + " records have their states shown");
         }
         // The states first, because a consumer stores a retry before it moves on.
         Map<String, Map<Long, GroupStates.State>> inQueues = new LinkedHashMap<>();
@@ -241,9 +240,9 @@ final class Timeline {
 
     private void addState(String group, String subject, GroupStates.State state, boolean hasId) {
         if (state.kind() == Kind.CONSUMED && (search.isIncomplete() || !hasId)) {
-            add(Kind.UNKNOWN, TraceEvent.NOW, group, subject + state.detail() + ", but its retries cannot be searched");
+            addPresent(Kind.UNKNOWN, group, subject + state.detail() + ", but its retries cannot be searched");
         } else {
-            events.add(new TraceEvent(
+            presentStates.add(new TraceEvent(
                     id, state.kind(), TraceEvent.NOW, group, subject + state.detail(), state.waitsFor()));
         }
     }
@@ -256,27 +255,36 @@ final class Timeline {
     private GroupStates.State addCopy(String group, MessageRecord copy, boolean isRelease) {
         if (copy.topic().startsWith(Names.DEAD_LETTERS)) {
             boolean hasExpired = property(copy, FailureCause.PROPERTY).equals(TimeToLive.CAUSE);
-            add(
-                    Kind.DEAD,
-                    copy.storeMillis(),
+            addPast(copy, Kind.DEAD, copy.storeMillis(),
                     group,
                     "moved to " + copy.topic() + (hasExpired ? ", because it had expired" : ""));
             return states.ofDeadLetter(copy);
         }
         if (Parking.holdsWaitingMessages(copy.topic())) {
-            add(Kind.RETRIED, copy.storeMillis(), group, "sent back for retry " + copy.reconsumeTimes());
+            addPast(copy, Kind.RETRIED, copy.storeMillis(), group, "sent back for retry " + copy.reconsumeTimes());
             return search.isWaiting(copy)
                     ? new GroupStates.State(
                             Kind.PENDING, "retry " + copy.reconsumeTimes() + " is due at " + search.dueTime(copy))
                     : new GroupStates.State(Kind.UNKNOWN, "its retry no longer waits here; a drain may have moved it");
         }
         if (!isRelease) {
-            add(Kind.RETRIED, copy.storeMillis(), group, "sent to " + copy.topic());
+            addPast(copy, Kind.RETRIED, copy.storeMillis(), group, "sent to " + copy.topic());
         }
         return states.of(group, topic, copy);
     }
 
-    private void add(Kind kind, long millis, String group, String detail) {
-        events.add(new TraceEvent(id, kind, millis, group, detail));
+    private void addPast(MessageRecord record, Kind kind, long millis, String group, String detail) {
+        pastEvents
+                .computeIfAbsent(record.physicalOffset(), _ -> new ArrayList<>())
+                .add(new TraceEvent(id, kind, millis, group, detail));
+    }
+
+    private void addPresent(Kind kind, String group, String detail) {
+        presentStates.add(new TraceEvent(id, kind, TraceEvent.NOW, group, detail));
+    }
+
+    private List<TraceEvent> events() {
+        return Stream.concat(pastEvents.values().stream().flatMap(List::stream), presentStates.stream())
+                .toList();
     }
 }
