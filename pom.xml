@@ -73,8 +73,8 @@
     <unchecked.files>none</unchecked.files>
     <!-- Off: the name of an unused parameter often explains it, and the remedy for a mixed return type is Guava. -->
     <errorprone.options>-Xplugin:ErrorProne -Xep:UnnamedVariable:OFF -Xep:MixedMutabilityReturnType:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.*|${unchecked.files}</errorprone.options>
-    <rocketmq.version>5.5.0</rocketmq.version>
 
+    <!-- CONTRIBUTING.md says why some libraries are not at their latest release. Read it before you upgrade one. -->
     <amqp-client.version>5.39.0</amqp-client.version>
     <jedis.version>8.0.2</jedis.version>
     <jnats.version>2.27.0</jnats.version>
@@ -90,7 +90,6 @@
     <jackson.version>2.23.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
-    <!-- From 1.10 on, jqwik has a usage clause that excludes coding agents, which work on this project. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -102,7 +101,6 @@
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <!-- The oldest API that the client supports, and the one that Apache RocketMQ 5.5.0 brings. -->
     <opentelemetry.version>1.44.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -110,11 +108,11 @@
     <playwright.version>1.66.1</playwright.version>
     <prometheus.version>1.10.0</prometheus.version>
     <ratis.version>3.3.0</ratis.version>
+    <rocketmq.version>5.5.0</rocketmq.version>
     <rocketmq-client-java.version>5.2.2</rocketmq-client-java.version>
     <rocketmq-proto.version>2.2.0</rocketmq-proto.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <!-- The Spring modules are compiled against Boot 3.5 and its Spring release, and also run on Boot 4. -->
     <spring.version>6.2.19</spring.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <zstd.version>1.6.0-3</zstd.version>

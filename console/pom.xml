@@ -33,7 +33,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Javalin's version. Declared here so that it wins over the older one of Apache RocketMQ's client. -->
+    <!-- Declared here so that it wins over the older version of Apache RocketMQ's client. -->
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-stdlib</artifactId>
@@ -51,7 +51,6 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
-      <!-- 10.26.5 to 10.28.1 have CVE-2026-22028, and no later version is a WebJar yet. -->
       <version>10.26.4</version>
     </dependency>
     <dependency>

@@ -165,7 +165,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests run on Boot 3.5. SpringExampleTest in the module interop covers Boot 4. -->
+          <!-- These tests run on Boot 3.5. SpringGuideTest in the module interop covers Boot 4. -->
           <classpathDependencyExcludes>org.springframework.boot:${test.excluded.artifact}</classpathDependencyExcludes>
         </configuration>
       </plugin>

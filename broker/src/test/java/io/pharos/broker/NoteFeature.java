@@ -40,8 +40,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The example of CONTRIBUTING.md: one note that operators set, and that all replicas of a group share. Each message to a
- * topic with the attribute {@code note.stamp=true} gets it as a property.
+ * The example of design/features.md: one note that operators set, and that all replicas of a group share. Each message
+ * to a topic with the attribute {@code note.stamp=true} gets it as a property.
  */
 final class NoteFeature implements Feature, StateComponent, SendStage {
     static final String PROPERTY = "NOTE";

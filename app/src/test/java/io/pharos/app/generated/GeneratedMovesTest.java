@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random drains, added groups, changes of queues and restarts keep the order of keys. See CONTRIBUTING.md. */
+/** Random drains, added groups, changes of queues and restarts keep the order of keys. See design/testing.md. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class GeneratedMovesTest {

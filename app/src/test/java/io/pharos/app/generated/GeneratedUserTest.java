@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random programs on brokers without replicas, checked against a model of the manual. See CONTRIBUTING.md. */
+/** Random programs on brokers without replicas, checked against a model of the manual. See design/testing.md. */
 @Tag(Tags.INTEGRATION)
 @Tag(Tags.SCALED)
 class GeneratedUserTest {

@@ -70,7 +70,7 @@ class SimulationTest {
     void contributorsGuideShowsAScenarioThatRuns() throws IOException {
         String scenario = Files.readString(Path.of("src/test/resources/scenarios/fixed/dead-group-after-move.txt"));
 
-        assertThat(Path.of("../../CONTRIBUTING.md"))
+        assertThat(Path.of("../../design/testing.md"))
                 .content(UTF_8)
                 .contains(scenario.replaceFirst("#.*\n", "") + "```");
     }

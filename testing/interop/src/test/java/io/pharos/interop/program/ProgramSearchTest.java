@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Searches with fresh seeds. {@code CONTRIBUTING.md} lists its options. */
+/** Searches with fresh seeds. {@code design/testing.md} lists its options. */
 @Tag(Tags.SOAK)
 class ProgramSearchTest {
     private static final int BATCH_SIZE = Integer.getInteger("programs", 40);

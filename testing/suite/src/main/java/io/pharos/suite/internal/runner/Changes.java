@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Selects the tests for changed files, for {@code ./verify --changed}. CONTRIBUTING.md lists the rules. */
+/** Selects the tests for changed files, for {@code ./verify --changed}. design/testing.md lists the rules. */
 final class Changes {
     static final int CLOSEST_UNIT_TESTS = 40;
     static final int CLOSEST_INTEGRATION_TESTS = 16;
