@@ -39,18 +39,18 @@ class CredentialsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', textBlock = """
-            {"credentials": [{"secretKey": "hush"}]}                          # credential 1 has no accessKey
-            {"credentials": [{"accessKey": "a", "secretKey": ""}]}             # credential 1 has no secretKey
-            {"credentials": [{"accessKey": "a", "secretKey": 1}]}              # secretKey that is not a string
-            {"credentials": [{"accessKey": "a", "secret": "hush"}]}            # unknown member [secret]; known are accessKey
-            {"credentials": [{"accessKey": "a", "secretKey": "hush", "planes": ["admin"]}]} # unknown plane [admin]; there are
-            {"credentials": [{"accessKey": "a", "secretKey": "hush", "brokers": "b"}]} # brokers that is not an array
-            {"credentials": [{"accessKey": "a", "secretKey": "hush"}, {"accessKey": "a", "secretKey": "hush"}]} # is listed twice
-            {"keys": []}                                                       # must be the array credentials
-            [{"accessKey": "a", "secretKey": "hush"}]                          # it is not JSON of the form
-            accessKey=a secretKey=hush                                         # it is not JSON of the form
-            {"credentials": [{"accessKey": "a", "secretKey": "hush             # it is not JSON of the form
+    @CsvSource(delimiter = '|', textBlock = """
+            {"credentials": [{"secretKey": "hush"}]}                          | credential 1 has no accessKey
+            {"credentials": [{"accessKey": "a", "secretKey": ""}]}             | credential 1 has no secretKey
+            {"credentials": [{"accessKey": "a", "secretKey": 1}]}              | secretKey that is not a string
+            {"credentials": [{"accessKey": "a", "secret": "hush"}]}            | unknown member [secret]; known are accessKey
+            {"credentials": [{"accessKey": "a", "secretKey": "hush", "planes": ["admin"]}]} | unknown plane [admin]; there are
+            {"credentials": [{"accessKey": "a", "secretKey": "hush", "brokers": "b"}]} | brokers that is not an array
+            {"credentials": [{"accessKey": "a", "secretKey": "hush"}, {"accessKey": "a", "secretKey": "hush"}]} | is listed twice
+            {"keys": []}                                                       | must be the array credentials
+            [{"accessKey": "a", "secretKey": "hush"}]                          | it is not JSON of the form
+            accessKey=a secretKey=hush                                         | it is not JSON of the form
+            {"credentials": [{"accessKey": "a", "secretKey": "hush             | it is not JSON of the form
             """)
     void errorsDescribeTheProblemWithoutSecrets(String text, String problem) {
         assertThatThrownBy(() -> Credentials.parse(text.getBytes(UTF_8)))
@@ -119,13 +119,13 @@ class CredentialsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', textBlock = """
-            {"accessKey": "a", "secretKey": "hush",}  # trailing comma
-            {"accessKey": "a", "secretKey": "hush"},  # trailing comma
-            {"accessKey": "a" "secretKey": "hush"}    # missing comma
-            {"accessKey": "a", "secretKey": hush}     # syntax error
-            {"accessKey": "a", "secret": "hush"}      # credential 1 has the unknown member [secret]
-            {"accessKey": "a"}                        # credential 1 has no secretKey
+    @CsvSource(delimiter = '|', textBlock = """
+            {"accessKey": "a", "secretKey": "hush",}  | trailing comma
+            {"accessKey": "a", "secretKey": "hush"},  | trailing comma
+            {"accessKey": "a" "secretKey": "hush"}    | missing comma
+            {"accessKey": "a", "secretKey": hush}     | syntax error
+            {"accessKey": "a", "secret": "hush"}      | credential 1 has the unknown member [secret]
+            {"accessKey": "a"}                        | credential 1 has no secretKey
             """)
     void errorsNameTheLineAndTheFault(String entry, String fault) throws IOException {
         Path file = file("\n{\"credentials\": [\n" + entry + "]\n}\n", "rw-------");
