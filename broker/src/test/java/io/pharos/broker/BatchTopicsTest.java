@@ -268,21 +268,6 @@ class BatchTopicsTest {
     }
 
     @Test
-    void replicaOfTheLastReleaseKeepsBatchesOutAndIsThenKeptOut() throws Exception {
-        OpenReplication old = new OpenReplication("b", 1, "127.0.0.1:1", 0, 0, false, new Build("old", 2));
-        ok(old);
-        ok(new UpdateBrokerConfig(UTF_8.encode("defaultTopicQueueType=BatchCQ")));
-
-        assertRefused(topic("B", BATCHED), ResponseCode.SYSTEM_ERROR, "needs feature level 3");
-        assertRefused(
-                send("BySend", 0, "", batch(0, 2, "")), ResponseCode.SERVICE_NOT_AVAILABLE, "needs feature level 3");
-
-        ok(new OpenReplication("b", 1, "127.0.0.1:1", 0, 0, false, Build.CURRENT));
-        ok(topic("B", BATCHED));
-        assertRefused(old, ResponseCode.NO_PERMISSION, "the group uses level 3");
-    }
-
-    @Test
     void membersAreDeduplicatedOneByOneAlsoAfterARestart() throws Exception {
         ok(topic("B", BATCHED, "dedup.window=10m"));
         String[] first =

@@ -453,15 +453,4 @@ class DeduplicationTest {
         assertThat(rig.bodies(TOPIC)).containsExactly("a");
     }
 
-    @Test
-    void windowNeedsEveryReplicaToSupportIt() throws Exception {
-        rig.ask(new OpenReplication("b", 1, "127.0.0.1:1", 0, 0, false, Build.UNREPORTED));
-        assertRefused(rig.ask(topic(TOPIC, "10m")), 1, "slave 1 at 127.0.0.1:1 last reported level 1");
-
-        rig.ask(new OpenReplication("b", 1, "127.0.0.1:1", 0, 0, false, Build.CURRENT));
-        window("10m");
-
-        assertRefused(
-                rig.ask(new OpenReplication("b", 2, "127.0.0.1:2", 0, 0, false, Build.UNREPORTED)), 16, "uses level 2");
-    }
 }

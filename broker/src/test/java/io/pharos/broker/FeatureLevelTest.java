@@ -1,5 +1,8 @@
 package io.pharos.broker;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
+import java.util.stream.Stream;
+import java.io.IOException;
 import static io.pharos.broker.DeferredRig.GROUP;
 import static io.pharos.broker.DeferredRig.TOPIC;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -76,82 +79,64 @@ class FeatureLevelTest {
     }
 
     @Test
-    void slaveThatIsDownCountsUntilItsFileIsDeleted() throws Exception {
-        assertThat(connectSlave(Build.UNREPORTED).code()).isZero();
-        rig.restart(() -> null);
+    void slaveBeforeRelease15IsRefusedAndLeavesNoRecord() throws Exception {
+        Command refusal = connectSlave(new Build("1.4.0", 7));
 
-        String remark = changeSetting().remark();
-        assertThat(remark).contains("change not stored", "slave 1 at 127.0.0.1:1 last reported level 1");
-        Path file = Path.of(remark.substring(remark.lastIndexOf(" file ") + " file ".length()));
-        assertThat(file).hasContent("1 127.0.0.1:1");
-
-        Files.delete(file);
-        assertThat(changeSetting().code()).isZero();
-    }
-
-    @Test
-    void oldSlaveIsRefusedOnceTheLevelIsInUse() throws Exception {
-        connectSlave(Build.CURRENT);
-        assertThat(changeSetting().code()).isZero();
-        rig.restart(() -> null);
-
-        Command refusal = connectSlave(Build.UNREPORTED);
         assertThat(refusal.code()).isEqualTo(ResponseCode.NO_PERMISSION);
-        assertThat(refusal.remark()).contains("supports feature level 1, and the group uses level 2");
-        assertThat(changeSetting().code()).isZero();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"key.max.inflight,1", "pop.broadcast,true"})
-    void keysAndBroadcastsAreRefusedBesideAnOldSlave(String attribute, String value) throws Exception {
-        CreateGroup request = new CreateGroup(GroupConfig.of("g").withAttributes(Map.of(attribute, value)));
-        connectSlave(new Build("1.1.0", 5));
-        assertThat(rig.ask(request).remark()).contains(attribute, "needs feature level 6");
-
-        connectSlave(Build.CURRENT);
-        assertThat(rig.ask(request).code()).isZero();
-        assertThat(level()).isEqualTo(6);
+        assertThat(refusal.remark()).isEqualTo(Build.refusalOf("broker 127.0.0.1:1"));
+        assertThat(slaveFiles()).isEmpty();
+        assertThat(connectSlave(new Build("1.5.0", 8)).code()).isZero();
+        assertThat(slaveFiles()).singleElement(PATH).hasContent("8 127.0.0.1:1");
     }
 
     @Test
-    void expiryAndHoldsAreRefusedBesideAnOldSlave() throws Exception {
-        List<Request> requests = List.of(
-                BatchTopicsTest.topic("Codes", "message.ttl=1m"),
-                BatchTopicsTest.topic("Orders", "keep.groups=g", "keep.max.age=30d"),
-                new CreateGroup(GroupConfig.of("g").withAttributes(Map.of("ttl.dead.letter", "true"))));
-        connectSlave(new Build("1.4.0", 7));
-        for (Request request : requests) {
-            assertThat(rig.ask(request).remark()).contains("not set", "needs feature level 8");
-        }
-
+    void staleRecordOfAnOldSlaveBlocksNoFeature() throws Exception {
         connectSlave(Build.CURRENT);
-        for (Request request : requests) {
-            assertThat(rig.ask(request).code()).isZero();
-        }
+        Files.writeString(slaveFiles().getFirst(), "1 127.0.0.1:1\n");
+        rig.restart(() -> null);
+
+        assertThat(changeSetting().code()).isZero();
+        assertThat(level()).isEqualTo(2);
+        assertThat(rig.ask(BatchTopicsTest.topic("Codes", "message.ttl=1m")).code()).isZero();
         assertThat(level()).isEqualTo(8);
     }
 
+    private List<Path> slaveFiles() throws IOException {
+        try (Stream<Path> files = Files.find(folder, 4, (file, attributes) -> file.getParent().endsWith("slaves"))) {
+            return files.toList();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"key.max.inflight,1,6", "pop.broadcast,true,6", "ttl.dead.letter,true,8"})
+    void attributeOfAGroupRaisesTheLevel(String attribute, String value, int level) throws Exception {
+        CreateGroup request = new CreateGroup(GroupConfig.of("g").withAttributes(Map.of(attribute, value)));
+
+        assertThat(rig.ask(request).code()).isZero();
+        assertThat(level()).isEqualTo(level);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"queue.type=BatchCQ,3", "dedup.window=10m,2", "keep.groups=g keep.max.age=30d,8"})
+    void attributeOfATopicRaisesTheLevel(String attributes, int level) throws Exception {
+        assertThat(rig.ask(BatchTopicsTest.topic("Orders", attributes.split(" ", -1))).code()).isZero();
+        assertThat(level()).isEqualTo(level);
+    }
+
     @Test
-    void exhaustedTransactionStaysOpenBesideAnOldSlave() throws Exception {
-        connectSlave(Build.UNREPORTED);
-        SendMessage.Answer early = rig.send("early", "TRAN_MSG=true", "PGROUP=" + GROUP);
+    void discardedTransactionRaisesTheLevel() throws Exception {
         SendMessage.Answer late = rig.send("late", "TRAN_MSG=true", "PGROUP=" + GROUP);
         rig.connectProducer();
-        await().until(() -> {
-            rig.advance(Duration.ofMinutes(11));
-            return rig.checks.size() >= 6;
-        });
-        assertThat(rig.stat("pharosOpenTransactions")).isEqualTo(2);
-        assertThat(commit("early", early).code()).isZero();
         assertThat(level()).isEqualTo(1);
 
-        connectSlave(Build.CURRENT);
-        rig.advance(Duration.ofMinutes(11));
-        await().untilAsserted(() ->
-                assertThat(rig.bodies(TransactionFormat.DISCARD_TOPIC)).containsExactly("late"));
+        await().until(() -> {
+            rig.advance(Duration.ofMinutes(11));
+            return rig.bodies(TransactionFormat.DISCARD_TOPIC).contains("late");
+        });
+
         assertThat(level()).isEqualTo(2);
         assertThat(commit("late", late).code()).isZero();
-        assertThat(rig.bodies(TOPIC)).containsExactly("early", "late");
+        assertThat(rig.bodies(TOPIC)).containsExactly("late");
     }
 
     private Command commit(String id, SendMessage.Answer half) throws Exception {

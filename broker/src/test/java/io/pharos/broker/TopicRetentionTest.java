@@ -333,18 +333,6 @@ class TopicRetentionTest {
         assertThat(group.info(broker)).containsEntry("pharosGroupFeatureLevel", "2");
     }
 
-    @Test
-    void aRetentionIsRefusedBesideAnOlderReplica() throws Exception {
-        Broker broker = single("haAllow", "127.0.0.1");
-        assertThat(group.rig
-                        .ask(broker, new OpenReplication("b", 1, "127.0.0.1:1", 0, 0, false, Build.UNREPORTED))
-                        .code())
-                .isZero();
-
-        assertThat(set(broker, "T", "+reserve.time", "720").remark()).contains("last reported level 1");
-        assertThat(group.rig.ask(broker, new GetTopicConfig("T", null)).code()).isEqualTo(ResponseCode.TOPIC_NOT_EXIST);
-    }
-
     /** Never regenerate the archive. Its topic has a retention of one hour, an expired and an unexpired message. */
     @Test
     void aStoredRetentionKeepsItsOffsetsAndGoesOn() throws Exception {

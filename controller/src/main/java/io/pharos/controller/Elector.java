@@ -1,5 +1,6 @@
 package io.pharos.controller;
 
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.base.Clock;
 import io.pharos.controller.Contacts.Contact;
 import io.pharos.protocol.frame.Quoted;
@@ -122,6 +123,9 @@ public final class Elector {
                 .orElse(null);
         if (problem != null) {
             throw new RequestFailed(ResponseCode.INVALID_PARAMETER, "heartbeat refused: " + problem);
+        }
+        if (!heartbeat.build().isSupported()) {
+            throw new RequestFailed(ResponseCode.NO_PERMISSION, Build.refusalOf("broker " + identity.address()));
         }
         renames.check(identity);
         return groupOf(identity.group()).heartbeat(heartbeat, connectionId);

@@ -1,5 +1,7 @@
 package io.pharos.nameserver;
 
+import io.pharos.server.peer.RemotingPeers;
+import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
@@ -148,7 +150,7 @@ public final class NameServer implements AutoCloseable {
                 metrics,
                 access.rules()::gate,
                 logLimiter,
-                internals(operators, aliases, clock));
+                internals(access, operators, aliases, clock));
         server = startServer(table, clock);
         controller = startController(operators, clock);
         scanning = timer.every(SCAN_PERIOD, () -> routes.scan(SCAN_PERIOD));
@@ -394,15 +396,14 @@ public final class NameServer implements AutoCloseable {
         return Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     }
 
-    private HandlerParts internals(OperatorCheck operators, AddressAliases aliases, Clock clock) {
+    private HandlerParts internals(NameServerAccess access, OperatorCheck operators, AddressAliases aliases, Clock clock) {
         PublishedSlots slots = new PublishedSlots(kv, clock);
         Scheduler.Cancellation unused = snapshotLoop.every(Duration.ofMinutes(1), slots::expire);
         return new HandlerParts(
                 new SelfReport(this::lacksQuorum, this::failingJobs, this::certificateFields),
                 operators,
                 roster.membership(),
-                aliases,
-                slots);
+                aliases, slots, new BrokerBuilds(new RemotingPeers(client, access.peerCredential())));
     }
 
     private RouteSettings routeSettings(LiveSettings live) {

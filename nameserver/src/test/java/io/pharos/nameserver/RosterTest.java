@@ -1,5 +1,7 @@
 package io.pharos.nameserver;
 
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.replication.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -152,10 +154,8 @@ public class RosterTest {
     private static Request withStore(String store) {
         byte[] body = RegistrationCodec.encodePlain(
                 new Registration(new DataVersion(0, store.hashCode(), 1), Map.of(), Map.of(), null), 0);
-        return Networks.withField(
-                new RegisterBroker("a", "a:1", "c", "", 0, null, null, false, 0, null, ByteBuffer.wrap(body)),
-                StoreId.FIELD,
-                store.repeat(16));
+        return Networks.withFields( new RegisterBroker("a", "a:1", "c", "", 0, null, null, false, 0, null, ByteBuffer.wrap(body)),
+                Build.CURRENT.addTo(ExtFields.of(StoreId.FIELD, store.repeat(16))));
     }
 
     @Test

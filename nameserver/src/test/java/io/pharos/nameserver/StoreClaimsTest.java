@@ -1,5 +1,6 @@
 package io.pharos.nameserver;
 
+import io.pharos.protocol.internal.replication.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.nameserver.roster.Applicant;
@@ -66,7 +67,7 @@ class StoreClaimsTest {
                 new Registration(new DataVersion(0, 1, ++version), Map.of(), Map.of(), null), 0);
         return Networks.withFields(
                 new RegisterBroker(name, address, "c", "", id, null, null, false, 0, null, ByteBuffer.wrap(body)),
-                claim.toExt());
+                Build.CURRENT.addTo(claim.toExt()));
     }
 
     private Command master(String name, String address, String store) throws Exception {

@@ -112,47 +112,6 @@ public final class NameServerRequestTable {
             Pools pools,
             RegistrationObserver registrations,
             Function<RequestSpec<?>, @Nullable Gate> gates,
-            LogLimiter logLimiter) {
-        return of(subjects, pools, registrations, gates, logLimiter, () -> false);
-    }
-
-    /** Builds the table for a name server that may host a controller. */
-    public static RequestTable of(
-            Subjects subjects,
-            Pools pools,
-            RegistrationObserver registrations,
-            Function<RequestSpec<?>, @Nullable Gate> gates,
-            LogLimiter logLimiter,
-            BooleanSupplier lacksQuorum) {
-        return of(subjects, pools, registrations, gates, logLimiter, lacksQuorum, OperatorCheck.NONE);
-    }
-
-    /** Builds the table with a check of the operators' permissions. Not part of the public API. */
-    public static RequestTable of(
-            Subjects subjects,
-            Pools pools,
-            RegistrationObserver registrations,
-            Function<RequestSpec<?>, @Nullable Gate> gates,
-            LogLimiter logLimiter,
-            BooleanSupplier lacksQuorum,
-            OperatorCheck check) {
-        RosterService membership = new RosterService(
-                RosterStore.inMemory(Clock.system()), subjects.routes(), Clock.system(), (name, next) -> {});
-        HandlerParts internals = new HandlerParts(
-                new SelfReport(lacksQuorum, List::of, Map::of),
-                check,
-                membership,
-                new AddressAliases(NetworkSettings.NONE, subjects.kv()),
-                new PublishedSlots(subjects.kv(), Clock.system()));
-        return of(subjects, pools, registrations, gates, logLimiter, internals);
-    }
-
-    /** Builds the table of a running name server. Not part of the public API. */
-    public static RequestTable of(
-            Subjects subjects,
-            Pools pools,
-            RegistrationObserver registrations,
-            Function<RequestSpec<?>, @Nullable Gate> gates,
             LogLimiter logLimiter,
             HandlerParts internals) {
         SelfReport health = internals.health();
@@ -197,7 +156,7 @@ public final class NameServerRequestTable {
                         answering((request, on) -> query.unitTopics(UnitFilter.SUBSCRIBED_NOT_UNIT)))
                 .on(admin, GetBrokerRoster.SPEC, answering((request, on) -> membership.list()))
                 .on(admin, ListFences.SPEC, answering((request, on) -> fences.list()))
-                .on(admin, GetDecisions.SPEC, answering(peers::decisions))
+                .on(admin, GetDecisions.SPEC, peers::decisions)
                 .on(admin, GetDivergence.SPEC, answering((request, on) -> peers.divergence()))
                 .on(admin, ExplainRoute.SPEC, answering((request, on) -> explain.explain(request)))
                 .on(admin, GetKvListByNamespace.SPEC, answering((request, on) -> store.list(request)))

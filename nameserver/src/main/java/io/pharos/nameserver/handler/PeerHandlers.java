@@ -1,5 +1,6 @@
 package io.pharos.nameserver.handler;
 
+import java.util.concurrent.CompletionStage;
 import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.protocol.extension.GetDecisions;
 import io.pharos.protocol.frame.Reply;
@@ -13,8 +14,8 @@ final class PeerHandlers {
         this.peers = peers;
     }
 
-    Reply decisions(GetDecisions request, Exchange exchange) {
-        return peers.answer(request, exchange.command().ext());
+    CompletionStage<Reply> decisions(GetDecisions request, Exchange exchange) {
+        return peers.respond(request, exchange.command().ext());
     }
 
     Reply divergence() {

@@ -1,5 +1,7 @@
 package io.pharos.nameserver.handler;
 
+import java.util.Optional;
+import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fence.Fencing;
@@ -57,6 +59,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
     private final RegistrationObserver observer;
     private final RosterService membership;
     private final AddressAliases aliases;
+    private final BrokerBuilds builds;
 
     RegisterBrokerHandler(
             NameServerRequestTable.Subjects subjects,
@@ -65,6 +68,7 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             HandlerParts internals) {
         membership = internals.membership();
         aliases = internals.aliases();
+        builds = internals.builds();
         routes = subjects.routes();
         kv = subjects.kv();
         config = subjects.config();
@@ -80,7 +84,10 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
         int version = exchange.command().version();
         long connection = exchange.connection().id();
         RegistrationHeader header = header(request, version);
-        RegistrationResult same = aliases.isStored(request.brokerAddr(), networksOf(exchange))
+        CompletableFuture<Optional<String>> refusal =
+                builds.refusalOf(request.brokerAddr(), exchange.command().ext(), connection);
+        boolean isAccepted = refusal.isDone() && refusal.join().isEmpty();
+        RegistrationResult same = isAccepted && aliases.isStored(request.brokerAddr(), networksOf(exchange))
                 ? routes.unchanged(header, request.body(), connection)
                 : null;
         if (same != null) {
@@ -88,11 +95,16 @@ final class RegisterBrokerHandler implements Handler<RegisterBroker> {
             return CompletableFuture.completedFuture(reply(same, ExtFields.EMPTY, header.identity(), exchange));
         }
         CompletableFuture<Reply> response = new CompletableFuture<>();
-        try {
-            decoding.apply(connection).execute(() -> apply(request, exchange, header, response));
-        } catch (RejectedExecutionException full) {
-            refuse(request, header.identity(), connection, full, response);
-        }
+        var unused = refusal.thenAccept(reason -> {
+            try {
+                if (reason.isPresent()) {
+                    throw new RequestFailed(ResponseCode.NO_PERMISSION, reason.get());
+                }
+                decoding.apply(connection).execute(() -> apply(request, exchange, header, response));
+            } catch (RequestFailed | RejectedExecutionException refused) {
+                refuse(request, header.identity(), connection, refused, response);
+            }
+        });
         return response;
     }
 

@@ -1,5 +1,6 @@
 package io.pharos.nameserver.peer;
 
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.protocol.auth.Signatures;
@@ -47,6 +48,7 @@ final class Peer {
     private volatile Divergence divergence = Divergence.NONE;
     private volatile @Nullable Long lastResponseNanos;
     private volatile long aheadMillis;
+    private volatile boolean namesBuild;
     private final AtomicLong malformed = new AtomicLong();
     private final AtomicLong unsigned = new AtomicLong();
     private final AtomicLong learned = new AtomicLong();
@@ -117,6 +119,21 @@ final class Peer {
         setState(PeerState.ABSENT, String.valueOf(reason.getMessage()));
     }
 
+    /** Records that the peer runs a Pharos release before 1.5. Its response is ignored. */
+    void tooOld(String refusal) {
+        pending = false;
+        setState(PeerState.TOO_OLD, refusal);
+    }
+
+    /** Whether the peer may run Pharos 1.5, whose polls name no build. */
+    boolean mayRunRelease15() {
+        return switch (state) {
+            case TOO_OLD, ITSELF, UNSUPPORTED -> false;
+            case ANSWERING -> !namesBuild;
+            default -> true;
+        };
+    }
+
     /** Records a response without the required signature. Its content is ignored. */
     void unsigned(Command response) {
         pending = false;
@@ -176,6 +193,7 @@ final class Peer {
             }
             absentGroups.accept(response.ext());
             lastResponseNanos = nowNanos;
+            namesBuild = Build.isNamedIn(response.ext());
             setState(PeerState.ANSWERING, "");
             compareBrokers(here, peerState.brokers());
         } catch (RequestFailed refused) {
@@ -250,7 +268,7 @@ final class Peer {
         }
         state = next;
         if (next.isTrouble()) {
-            LOG.warn("fellow state fellow=[{}] state=[{}] reason=[{}]", address, next.word(), Quoted.bounded(reason));
+            LOG.warn("fellow state fellow=[{}] state=[{}] reason=[{}]", address, next.word(), Quoted.boundedReason(reason));
         } else {
             LOG.info("fellow state fellow=[{}] state=[{}]", address, next.word());
         }

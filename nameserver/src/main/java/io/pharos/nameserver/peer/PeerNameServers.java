@@ -1,5 +1,10 @@
 package io.pharos.nameserver.peer;
 
+import java.util.concurrent.CompletionStage;
+import java.util.Optional;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.roster.RosterStore;
@@ -110,7 +115,7 @@ public final class PeerNameServers {
             if (peer.tryStartPoll(clock.monotonicNanos())) {
                 Credential signer = credential == null ? null : credential.get();
                 GetDecisions poll = new GetDecisions(signer == null ? null : newNonce());
-                Request query = absentGroups.withQuery(poll, roster.groups());
+                Request query = Networks.withFields(absentGroups.withQuery(poll, roster.groups()), Build.CURRENT.addTo(ExtFields.EMPTY));
                 Request request = signer == null ? query : new SignedRequest(query, signer);
                 CompletableFuture<Command> unused = transport
                         .ask(peer.address(), request)
@@ -120,25 +125,69 @@ public final class PeerNameServers {
                                         peer.absent(failure);
                                     } else if (signer != null && !isSigned(response, poll, signer)) {
                                         peer.unsigned(response);
-                                    } else {
-                                        peer.onResponse(response, seen(), roster, absentGroups, clock.monotonicNanos());
-                                    }
+                                    } else if (response.code() == ResponseCode.SUCCESS && !Build.isNamedIn(response.ext())) {
+ acceptIfSupported(peer, response);
+ } else {
+ accept(peer, response);
+ }
                                 },
                                 executor);
             }
         }
     }
 
-    /** Builds the response to a peer's poll. */
-    public Reply answer(GetDecisions request) {
-        return answer(request, ExtFields.EMPTY);
+    private void accept(Peer peer, Command response) {
+        peer.onResponse(response, seen(), roster, absentGroups, clock.monotonicNanos());
     }
 
-    /** As {@link #answer(GetDecisions)}, with all fields of the request. Not part of the public API. */
-    public Reply answer(GetDecisions request, ExtFields requestFields) {
+    private void acceptIfSupported(Peer peer, Command response) {
+        var unused = refusalOf(peer)
+                .whenCompleteAsync(
+                        (refusal, failure) -> {
+                            if (refusal == null) {
+                                peer.absent(failure);
+                            } else {
+                                refusal.ifPresentOrElse(peer::tooOld, () -> accept(peer, response));
+                            }
+                        },
+                        executor);
+    }
+
+    /** The transport has its own timeout. */
+    private CompletableFuture<Optional<String>> refusalOf(Peer peer) {
+        return BuildCheck.NAME_SERVER.refusalOf(
+                (address, query, timeout) ->
+                        transport.ask(address, credential == null ? query : new SignedRequest(query, credential.get())),
+                peer.address(),
+                Duration.ZERO);
+    }
+
+    /**
+     * Responds to a peer's poll. A poll does not name its sender, and one without a build may be that of Pharos 1.5. Such a poll is
+     * refused only if each peer that may have sent it is too old. Those peers are queried again, because one may have been upgraded.
+     */
+    public CompletionStage<Reply> respond(GetDecisions request, ExtFields requestFields) {
+        List<Peer> known = peers;
+        if (Build.isNamedIn(requestFields)
+                || known.stream().anyMatch(Peer::mayRunRelease15)
+                || known.stream().noneMatch(peer -> peer.state() == PeerState.TOO_OLD)) {
+            return CompletableFuture.completedFuture(answer(request, requestFields));
+        }
+        return known.stream()
+                .filter(peer -> peer.state() == PeerState.TOO_OLD)
+                .map(peer -> refusalOf(peer).handle((refusal, failure) -> refusal != null && refusal.isPresent()))
+                .reduce(CompletableFuture.completedFuture(true), (all, one) -> all.thenCombine(one, Boolean::logicalAnd))
+                .thenApplyAsync(
+                        areTooOld -> areTooOld
+                                ? Reply.failed(ResponseCode.NO_PERMISSION, Build.refusalOf("the caller"))
+                                : answer(request, requestFields),
+                        executor);
+    }
+
+    private Reply answer(GetDecisions request, ExtFields requestFields) {
         byte[] body = new PeerNews(store.node(), clock.wallMillis(), store.all(), seen()).encode();
         ExtFields.Builder all = ExtFields.builder();
-        GetDecisions.Answer.to(request).toExt().forEach(all::put);
+        Build.CURRENT.addTo(GetDecisions.Answer.to(request).toExt()).forEach(all::put);
         List<RosterEntry> groups = roster.groups();
         if (!groups.isEmpty()) {
             all.put(

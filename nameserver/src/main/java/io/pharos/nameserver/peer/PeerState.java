@@ -21,6 +21,9 @@ enum PeerState {
     MALFORMED(true),
     /** The response had a missing or invalid signature and was rejected as a whole. */
     UNSIGNED(true),
+    /** The peer runs a Pharos release before 1.5, so its response was ignored. */
+    TOO_OLD(true),
+
     /** The peer's decisions could not be persisted locally. */
     NOT_STORED(true),
     /** The address is this name server. It is polled occasionally, because it may later lead to another one. */

@@ -27,7 +27,6 @@ public final class StoreClaimRefused extends RuntimeException {
         return switch (refusal.reason()) {
             case POSSIBLE_COPY, COPY -> copy.problem() + "; " + copy.remedy();
 
-            // The charts of releases 1.1 and 1.2 look for the start of this remark.
             case NEEDS_UNDRAIN ->
                 "broker " + group + " has missed a deletion or a change of rights since it was drained or"
                         + " removed; bring it up to date with 'pharos undrain " + group + "'";

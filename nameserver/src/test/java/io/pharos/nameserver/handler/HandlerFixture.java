@@ -1,5 +1,12 @@
 package io.pharos.nameserver.handler;
 
+import io.pharos.nameserver.roster.BrokerBuilds;
+import io.pharos.nameserver.kv.PublishedSlots;
+import io.pharos.nameserver.network.NetworkSettings;
+import io.pharos.nameserver.network.AddressAliases;
+import io.pharos.nameserver.roster.RosterStore;
+import io.pharos.nameserver.roster.RosterService;
+import io.pharos.server.peer.OperatorCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
@@ -129,7 +136,14 @@ final class HandlerFixture implements RouteEffects {
                     registeredBytes += bytes;
                 },
                 request -> null,
-                logLimiter);
+                logLimiter,
+                new HandlerParts(
+                        new SelfReport(() -> false, List::of, Map::of),
+                        OperatorCheck.NONE,
+                        new RosterService(RosterStore.inMemory(clock), routes, clock, (name, next) -> {}),
+                        new AddressAliases(NetworkSettings.NONE, kv),
+                        new PublishedSlots(kv, clock),
+                        new BrokerBuilds((address, request, timeout) -> callPeer(address, request))));
         dispatcher = new RequestDispatcher(table, logLimiter);
     }
 

@@ -1,5 +1,7 @@
 package io.pharos.nameserver.peer;
 
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.extension.ListFences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
@@ -64,6 +66,10 @@ class PeerNameServersTest implements RouteEffects {
     private final List<Request> requests = new ArrayList<>();
     private @Nullable Supplier<Credential> credential;
     private CompletableFuture<Command> response = new CompletableFuture<>();
+    
+    /** What the peer reports when it is queried. */
+    private Build build = new Build("1.5.0", 8);
+
     private FenceStore store;
     private PeerNameServers peers;
 
@@ -82,6 +88,24 @@ class PeerNameServersTest implements RouteEffects {
         assertThat(store.inForce()).containsExactly(STOP);
         assertThat(peers.learned()).isEqualTo(1);
         assertThat(entry().state()).isEqualTo("answering");
+    }
+
+    @Test
+    void peerBeforeRelease15IsIgnoredAndRefusedUntilItsUpgrade() {
+        GetDecisions poll = new GetDecisions(null);
+        build = new Build("1.4.0", 7);
+        respondWith(news("n2", STOP));
+        peers.poll();
+
+        assertThat(store.inForce()).isEmpty();
+        assertThat(entry().state()).isEqualTo("too_old");
+        assertThat(responseToPoll(poll, ExtFields.EMPTY).remark()).contains(Build.upgradePath());
+        assertThat(responseToPoll(poll, Build.CURRENT.addTo(ExtFields.EMPTY)).code()).isZero();
+
+        build = new Build("1.5.0", 8);
+        assertThat(responseToPoll(poll, ExtFields.EMPTY).code()).as("before the next poll").isZero();
+        peers.poll();
+        assertThat(store.inForce()).containsExactly(STOP);
     }
 
     @Test
@@ -125,11 +149,13 @@ class PeerNameServersTest implements RouteEffects {
     void withACredentialResponsesAreSigned() {
         Credential secret = new Credential("servers", "hush");
         credential = () -> secret;
-        Reply reply = newPeers().answer(new GetDecisions("n-1"));
+        peers = newPeers();
+Reply reply = responseToPoll(new GetDecisions("n-1"), ExtFields.EMPTY);
         assertThat(Signatures.areSigned(reply.ext(), reply.body(), secret)).isTrue();
         assertThat(reply.ext().get("nonce")).isEqualTo("n-1");
         credential = null;
-        assertThat(newPeers().answer(new GetDecisions(null)).ext().get("Signature"))
+        peers = newPeers();
+assertThat(responseToPoll(new GetDecisions(null), ExtFields.EMPTY).ext().get("Signature"))
                 .isNull();
     }
 
@@ -349,6 +375,10 @@ class PeerNameServersTest implements RouteEffects {
         response = CompletableFuture.completedFuture(command(0, body));
     }
 
+    private Reply responseToPoll(GetDecisions poll, ExtFields fields) {
+        return peers.respond(poll, fields).toCompletableFuture().join();
+    }
+
     private static byte[] news(String node, FenceDecision... decisions) {
         return new PeerNews(node, 5, List.of(decisions), List.of(A)).encode();
     }
@@ -373,6 +403,10 @@ class PeerNameServersTest implements RouteEffects {
         return new PeerNameServers(
                 List.of("n2:9876"),
                 (address, request) -> {
+                    if (request.spec().equals(ListFences.SPEC)) {
+                        return CompletableFuture.completedFuture(new Command(
+                                0, Language.JAVA, Command.VERSION, 7, 1, null, build.addTo(ExtFields.EMPTY), Command.NO_BODY));
+                    }
                     polled.add(address);
                     requests.add(request);
                     return response;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The status of the peer name servers: the response to {@link GetDivergence}. Deeply immutable.
  *
  * <p>A peer's {@code state} is {@code unasked}, {@code answering}, {@code absent}, {@code unsupported} (Apache
- * RocketMQ), {@code unsigned}, {@code refusing} (a code other than 0 or 3), {@code malformed}, {@code not_stored} (a
+ * RocketMQ), {@code unsigned}, {@code refusing} (a code other than 0 or 3), {@code malformed}, {@code too_old} (Pharos before 1.5), {@code not_stored} (a
  * local disk failure, or over 5,000 records) or {@code itself}. The lists of missing brokers are empty unless it is
  * {@code answering}.
  *

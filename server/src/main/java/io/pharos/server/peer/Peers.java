@@ -33,6 +33,9 @@ public interface Peers {
     static Command require(String address, @Nullable Command response, @Nullable Throwable failure) throws IOException {
         if (response == null) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (cause instanceof BuildCheck.TooOld refusal) {
+                throw refusal;
+            }
             throw new IOException(address + " did not respond: " + (cause == null ? null : cause.getMessage()), cause);
         }
         if (response.code() != ResponseCode.SUCCESS) {

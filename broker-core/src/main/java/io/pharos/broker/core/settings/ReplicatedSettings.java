@@ -117,29 +117,12 @@ public final class ReplicatedSettings implements StateComponent, MasterService {
                         || (level.inUse() < FEATURE_LEVEL && !level.hasPeers()));
     }
 
-    /** An older master would apply a forwarded update only to itself, and report success. */
-    private void requireSharingMaster(String address) throws IOException {
-        Map<String, String> runtime = KvTable.decode(peers.get(address, new GetBrokerRuntimeInfo(), FORWARD_TIMEOUT)
-                        .body())
-                .table();
-        int supported = Build.from(runtime::get).featureLevel();
-        if (supported < FEATURE_LEVEL) {
-            throw new RequestFailed(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
-                    "change not stored: this needs feature level " + FEATURE_LEVEL + ", but the master at " + address
-                            + " supports level " + supported + "; upgrade it");
-        }
-    }
-
     /** Also writes unchanged values, because a replica may have another one in its file. */
     private void share(String lines) {
         byte[] record = lines.getBytes(StandardCharsets.UTF_8);
         String address = master.get();
         try {
             if (address != null) {
-                if (level.inUse() < FEATURE_LEVEL) {
-                    requireSharingMaster(address);
-                }
                 peers.get(address, new UpdateBrokerConfig(ByteBuffer.wrap(record)), FORWARD_TIMEOUT);
                 return;
             }

@@ -50,11 +50,6 @@ public final class GroupLevel implements EncodedComponent {
         return !peers.get().isEmpty();
     }
 
-    /** Whether each other replica has last reported at least this level. */
-    public boolean isSupported(int level) {
-        return peers.get().stream().allMatch(peer -> peer.featureLevel >= level);
-    }
-
     /** The level that every replica must support. */
     public int inUse() {
         return Math.max(applied, appended);
@@ -75,7 +70,8 @@ public final class GroupLevel implements EncodedComponent {
                 return;
             }
             for (Peer peer : peers.get()) {
-                if (peer.featureLevel < level) {
+                // A lower record is stale, or is that of a replica that cannot return before its upgrade.
+                if (Math.max(peer.featureLevel, Build.OLDEST_SUPPORTED_LEVEL) < level) {
                     throw new StoreRefused(
                             StoreRefused.Reason.UNAVAILABLE,
                             "this needs feature level " + level + ", but " + peer.name + " last reported level "

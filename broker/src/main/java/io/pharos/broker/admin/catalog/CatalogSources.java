@@ -61,8 +61,8 @@ public record CatalogSources(
         return cluster.hasNameServers() && (!authenticates() || access.peerCredential() != null);
     }
 
-    /** Whether this master, and whichever replica succeeds it, keeps the catalog. */
+    /** Whether this broker keeps the catalog, which only a master does. */
     boolean isEnabled() {
-        return isMaster() && canExchange() && storage.state().level().isSupported(Catalog.FEATURE_LEVEL);
+        return isMaster() && canExchange() ;
     }
 }

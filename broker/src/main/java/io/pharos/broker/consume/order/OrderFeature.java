@@ -91,7 +91,7 @@ public final class OrderFeature implements Feature {
                 context,
                 readers,
                 gate,
-                () -> usesSlots() || (file.isNewStore() && supportsSlots()),
+                () -> usesSlots() || file.isNewStore(),
                 () -> storage.store().refusal().isEmpty(),
                 others.transactions::oldestAge);
         exchange = new SlotExchange(context, log, gate, peers, progress, offers, worker);
@@ -125,7 +125,7 @@ public final class OrderFeature implements Feature {
                 .on(
                         admin,
                         GetSlots.SPEC,
-                        Handler.answering((request, on) -> Reply.ok(GetSlots.encode(report(request)))))
+                        Handler.answering((request, on) -> Reply.ok(GetSlots.encode(reports.report(request)))))
                 .on(
                         broker.pool(Pool.LOOKUPS),
                         ExchangeSlots.SPEC,
@@ -201,15 +201,6 @@ public final class OrderFeature implements Feature {
         log.release(request.topic(), request.source());
         Audit.changed("slots released", request.topic(), Who.of(on), "waiting for " + request.source(), "not waiting");
         return Reply.OK;
-    }
-
-    /** With a replica that is too old for slots, commands treat the group like one of an earlier release. */
-    private List<GetSlots.Status> report(GetSlots request) {
-        return usesSlots() || supportsSlots() ? reports.report(request) : List.of();
-    }
-
-    private boolean supportsSlots() {
-        return storage.state().level().isSupported(Slots.FEATURE_LEVEL);
     }
 
     private boolean usesSlots() {

@@ -1,5 +1,6 @@
 package io.pharos.broker.replication.failover;
 
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.broker.replication.stream.ReplicaContext;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
@@ -158,6 +159,10 @@ final class ControllerLink {
         failures++;
         if (definite) {
             problem = reason.getMessage();
+        } else if (reason instanceof BuildCheck.TooOld) {
+            // The search for the leader goes on, but this problem says more than its failure would.
+            problem = reason.getMessage();
+            failures = 0;
         } else if (failures > 2 * addresses.size()) {
             problem =
                     "no leader among the controllers " + String.join(";", addresses) + "; a majority of them must run";

@@ -1,5 +1,6 @@
 package io.pharos.broker.replication.failover;
 
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.broker.replication.mirror.MirroredReplica;
 import io.pharos.broker.replication.mirror.Region;
 import io.pharos.broker.replication.mirror.StandbyRole;
@@ -263,7 +264,7 @@ public final class Replica implements MirroredReplica {
         if (leaving && (mastership == null || role == Health.RESIGNING)) {
             return Health.LEAVING;
         }
-        // A controller of an earlier release would make an empty standby the first master.
+        // An empty standby must not become the first master.
         boolean emptyStandby = region != null && region.isStandby(group) && log.end() == log.start();
         if ((settings.learner || emptyStandby) && mastership == null) {
             return Health.LEARNER;
@@ -459,6 +460,10 @@ public final class Replica implements MirroredReplica {
         BrokerGroupState current = group;
         GroupReplica master = current == null ? null : current.master();
         if (epoch != mine || current == null || master == null) {
+            return;
+        }
+        if (!master.build().isSupported()) {
+            followerEnded(mine, new BuildCheck.TooOld(Build.refusalOf("broker " + master.address())));
             return;
         }
         Follower next = new Follower(context, master.address(), host, epochs, why -> followerEnded(mine, why));

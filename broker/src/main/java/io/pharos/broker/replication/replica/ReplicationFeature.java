@@ -1,5 +1,6 @@
 package io.pharos.broker.replication.replica;
 
+import io.pharos.broker.replication.stream.CheckedPeers;
 import static io.pharos.broker.core.request.RequestDescriptor.query;
 import static io.pharos.broker.core.request.RequestDescriptor.replica;
 
@@ -161,7 +162,8 @@ public final class ReplicationFeature implements Feature {
         ReplicaLog log = storage.store().log();
         Path directory = start.place(BrokerKeys.STORE_PATH_ROOT_DIR).resolve("replication");
         try {
-            context = new ReplicaContext(log, loop, threads.roles, newPeers("replica"), clock, new SecureRandom());
+            Peers peers = new CheckedPeers(newPeers("replica"));
+            context = new ReplicaContext(log, loop, threads.roles, peers, clock, new SecureRandom());
             sender = new LogSender(context, Duration.ofMillis(start.get(ReplicationKeys.HA_TIMEOUT)));
             proofs = new SlaveProofs(context, this::masterAddress);
             admission = new SlaveAdmission(start, access.rules(), proofs, this::slaveRefused);

@@ -22,7 +22,7 @@ public final class ReplicaLevels {
     private final Consumer<OpenReplication> remember;
     private final Map<Long, OpenReplication> latest = new ConcurrentHashMap<>();
 
-    /** {@code remember} is given each slave that connects, also one that is refused. */
+    /** {@code remember} is given each slave of a supported build that connects, also one below the group's level. */
     public ReplicaLevels(GroupLevel level, Consumer<OpenReplication> remember) {
         this.level = level;
         this.remember = remember;
@@ -30,6 +30,9 @@ public final class ReplicaLevels {
 
     /** Records the level of a slave that opens a session, and refuses it if it is too old. May block. */
     void admit(OpenReplication slave) {
+        if (!slave.build().isSupported()) {
+            throw new RequestFailed(ResponseCode.NO_PERMISSION, Build.refusalOf("broker " + slave.address()));
+        }
         level.admit(inUse -> {
             latest.put(slave.id(), slave);
             remember.accept(slave);
@@ -55,7 +58,7 @@ public final class ReplicaLevels {
         }
     }
 
-    /** The other members of a group under a controller. An older controller knows no levels, so sessions count first. */
+    /** The other members of a group under a controller. A session may be newer than the controller's record, so it counts first. */
     public List<GroupLevel.Peer> peersIn(@Nullable BrokerGroupState group) {
         return group == null
                 ? List.of()

@@ -1,5 +1,6 @@
 package io.pharos.broker.state.registration;
 
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.protocol.frame.Command;
@@ -221,7 +222,9 @@ final class NameServerLink {
             return;
         }
         if (opened == null || !opened.isOpen()) {
-            lost(failure == null ? "the connection was closed" : reasonOf(failure));
+            Throwable cause =
+                    failure != null && failure.getCause() instanceof BuildCheck.TooOld refusal ? refusal : failure;
+            lost(cause == null ? "the connection was closed" : reasonOf(cause));
             return;
         }
         connection = opened;

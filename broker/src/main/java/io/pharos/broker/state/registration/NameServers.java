@@ -1,5 +1,12 @@
 package io.pharos.broker.state.registration;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Set;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.auth.SignedRequest;
+import io.pharos.server.peer.Peers;
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
@@ -34,6 +41,12 @@ public final class NameServers implements AutoCloseable {
     private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration FIRST_REGISTER_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The name servers of a Pharos release before 1.5, which get no request but the query of their build. */
+    private final Set<String> tooOld = ConcurrentHashMap.newKeySet();
+
+    private final @Nullable Supplier<Credential> credential;
     private final NameServerCalls calls = new NameServerCalls();
     private final EventLoop loop;
     private final WorkerPool lookups;
@@ -74,6 +87,7 @@ public final class NameServers implements AutoCloseable {
                 List.of(calls),
                 clock,
                 timer);
+        this.credential = credential;
         loop = threads.loop;
         lookups = threads.lookups;
         registrar = new Registrar(
@@ -90,7 +104,7 @@ public final class NameServers implements AutoCloseable {
                 config.identity().address(),
                 AccessKeys.authenticates(config));
         FenceWarning fence = new FenceWarning(config.identity().name(), clock);
-        registrar.describeStore(store::fields, (response, brokerId) -> {
+        registrar.describeStore(() -> Build.CURRENT.addTo(store.fields()), (response, brokerId) -> {
             store.responded(response, brokerId);
             fence.check(response.ext());
         });
@@ -98,7 +112,26 @@ public final class NameServers implements AutoCloseable {
 
     private CompletableFuture<Connection> connect(String address) {
         return client.connect(address)
+                .thenCompose(connection -> requireSupported(address, connection))
                 .thenCompose(connection -> store.connected().thenApply(ready -> connection));
+    }
+
+    /** A name server that does not respond is accepted here, and its registration then fails with the reason. */
+    private CompletableFuture<Connection> requireSupported(String address, Connection connection) {
+        Peers overConnection = (same, query, timeout) ->
+                connection.call(credential == null ? query : new SignedRequest(query, credential.get()), timeout);
+        return BuildCheck.NAME_SERVER
+                .refusalOf(overConnection, address, CHECK_TIMEOUT)
+                .exceptionally(failure -> Optional.empty())
+                .thenCompose(refusal -> {
+                    if (refusal.isEmpty()) {
+                        tooOld.remove(address);
+                        return CompletableFuture.completedFuture(connection);
+                    }
+                    tooOld.add(address);
+                    connection.close();
+                    return CompletableFuture.failedFuture(new BuildCheck.TooOld(refusal.get()));
+                });
     }
 
     public static RegistrarSettings settings(BrokerConfig config) {
@@ -223,7 +256,7 @@ public final class NameServers implements AutoCloseable {
                 .sorted(Comparator.comparing(status -> status.lastFailure() > status.lastSuccess()))
                 .map(NameServerStatus::address)
                 .toList();
-        return linked.isEmpty() ? addresses : linked;
+        return (linked.isEmpty() ? addresses : linked).stream().filter(address -> !tooOld.contains(address)).toList();
     }
 
     /** The name servers that have accepted the registration. */

@@ -86,17 +86,17 @@ class GroupLevelTest {
     }
 
     @Test
-    void oldReplicaBlocksOnlyTheNewKind() throws Exception {
+    void replicaOfRelease15BlocksOnlyALaterLevel() throws Exception {
         try (StateLog state = start(old, recent)) {
-            state.level().peers(() -> List.of(new GroupLevel.Peer("replica 3", 1, "remove it")));
+            state.level().peers(() -> List.of(new GroupLevel.Peer("replica 3", 8, "remove it")));
             long end = broker.store.logEnd();
 
-            assertThatThrownBy(() -> state.commit(recent, new byte[] {2}).get())
+            assertThatThrownBy(() -> state.requireLevel(9))
                     .isInstanceOf(StoreRefused.class)
-                    .hasMessageContainingAll("needs feature level 2", "replica 3 last reported level 1", "remove it");
+                    .hasMessageContainingAll("needs feature level 9", "replica 3 last reported level 8", "remove it");
             assertThat(broker.store.logEnd()).isEqualTo(end);
-            state.commit(old, new byte[] {1}).get();
-            assertThat(state.level().inUse()).isEqualTo(1);
+            state.requireLevel(8);
+            assertThat(state.level().inUse()).isEqualTo(8);
         }
     }
 

@@ -25,6 +25,11 @@ public record GroupReplica(
         return new GroupReplica(id, token, address, incarnation, inSync, unsure, level);
     }
 
+    /** The build that it last reported. The controller does not record its version. */
+    public Build build() {
+        return new Build(Build.UNREPORTED.version(), featureLevel);
+    }
+
     public GroupReplica with(boolean nowInSync, boolean nowUnsure) {
         return new GroupReplica(id, token, address, incarnation, nowInSync, nowUnsure, featureLevel);
     }

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * REPLICA_HEARTBEAT (31085): registers a replica, keeps it alive and carries a master's proposal. The controller holds
  * the response until the group changes, or for 400 ms. Responses: 0 with an {@link Answer}; 2007 from a controller that
- * is not the leader; 16 for a copied identity.
+ * is not the leader; 16 for a copied identity, or a build that is not supported.
  *
  * @param sequence orders the heartbeats of an incarnation
  * @param seenVersion of the newest {@link BrokerGroupState} that the replica has
  * @param proposal null for none
  * @param usedLevel the feature level that its group uses, as far as the replica knows
  * @param mirror {@link Mirror#NONE} from a replica without a region
- * @param known the last response that it has accepted; null before the first, and from a build before 1.3
+ * @param known the last response that it has accepted; null before the first
  */
 public record ReplicaHeartbeat(
         Identity identity,
@@ -47,7 +47,7 @@ public record ReplicaHeartbeat(
             "REPLICA_HEARTBEAT",
             command -> Wire.decode("REPLICA_HEARTBEAT", command.body(), ReplicaHeartbeat::read));
 
-    /** A heartbeat of a build that reports only the end of its log. */
+    /** A heartbeat of this build that reports only the end of its log. */
     public ReplicaHeartbeat(
             Identity identity,
             long sequence,
@@ -62,8 +62,7 @@ public record ReplicaHeartbeat(
                 position,
                 health,
                 proposal,
-                LogState.UNKNOWN,
-                Build.UNREPORTED,
+                LogState.UNKNOWN, Build.CURRENT,
                 Build.BASE_LEVEL,
                 Mirror.NONE,
                 null);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Ext fields of the responses to LIST_FENCES and CONTROLLER_GET_METADATA_INFO (1005): {@code pharosVersion},
  *       {@code pharosFeatureLevel}
+ *   <li>Ext fields of REGISTER_BROKER (103), and of GET_DECISIONS and its response: The same. Pharos 1.5 lacks them there.
  *   <li>A broker's runtime info (28): The same, and {@code pharosGroupFeatureLevel}
  *   <li>The response to LIST_FENCES, and the runtime info: {@code pharosFailingJobs} has a line for each failing
  *       background job, if there is any
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *       knows
  *   <li>The response to CONTROLLER_GET_SYNC_STATE_DATA (1006): {@code pharosGroupFeatureLevel} for each group, and the
  *       last {@code pharosFeatureLevel} of each replica
- *   <li>The end of OPEN_REPLICATION: The slave's level (4 bytes) and version. A slave below the group's level gets code
- *       16.
+ *   <li>The end of OPEN_REPLICATION: The slave's level (4 bytes) and version. A slave that is not supported, or is below
+ *       the group's level, gets code 16.
  *   <li>The end of REPLICA_HEARTBEAT: The replica's level and version, and the level that its log uses
  *   <li>The end of that response: The level of the group and of each member, 4 bytes each
  * </ul>
@@ -44,8 +45,8 @@ public record Build(String version, int featureLevel) {
     /** Raise it for each release that adds a kind of replicated state. docs/operations/upgrade.md lists the levels. */
     public static final int MAX_LEVEL = 8;
 
-    /** The level that Pharos 1.5 supports. No earlier release supports it. */
-    private static final int OLDEST_SUPPORTED_LEVEL = 8;
+    /** The level that Pharos 1.5 supports, and no earlier release. Every server in a cluster supports at least this level. */
+    public static final int OLDEST_SUPPORTED_LEVEL = 8;
 
     public static final String VERSION_KEY = "pharosVersion";
     public static final String LEVEL_KEY = "pharosFeatureLevel";
@@ -92,13 +93,23 @@ public record Build(String version, int featureLevel) {
         return "upgrade every server to Pharos 1.5 first, or stop the cluster and start the new release on its data";
     }
 
+    /** Returns the refusal of a server whose build is not supported. {@code server} is a text such as {@code broker 10.0.0.7:10911}. */
+    public static String refusalOf(String server) {
+        return server + " runs a Pharos release before 1.5; " + upgradePath();
+    }
+
+    /** Whether the fields of a request or a response name the sender's build. */
+    public static boolean isNamedIn(ExtFields fields) {
+        return fields.get(VERSION_KEY) != null;
+    }
+
     /** Writes the trailing fields of a body. */
     public void write(DataOutput out) throws IOException {
         out.writeInt(featureLevel);
         out.writeUTF(version);
     }
 
-    /** Reads trailing fields, which an older peer does not send. */
+    /** Reads the trailing fields of a body. */
     public static Build read(DataInputStream in) throws IOException {
         if (in.available() == 0) {
             return UNREPORTED;

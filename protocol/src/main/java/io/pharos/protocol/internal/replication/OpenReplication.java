@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * OPEN_REPLICATION (31080): a slave opens a session with its master. Responses: 0 with an {@link Answer}; 14 from a
- * broker that is not the master of that epoch; 16 for an unknown slave, an id that is in use, or a build below the
- * group's feature level.
+ * broker that is not the master of that epoch; 16 for an unknown slave, an id that is in use, or a build that is not
+ * supported or is below the group's feature level.
  *
  * @param epoch the master epoch that the slave knows; 0 with fixed roles
  * @param learner whether the slave never joins the sync state set
