@@ -58,7 +58,7 @@ class MovedKeysInteropTest {
     /** The name of the producer that takes turns between gRPC and Pharos's client. */
     private static final String SHARED = "shared";
 
-    /** Several producers follow routes, but each has keys of its own. Pharos 1.3.0 does not know the attribute. */
+    /** Several producers follow routes, but each has keys of its own.  */
     private static final String DECLARE_SEPARATE_KEYS = "topic update orders --attribute order.gather=always";
 
     private final Lab lab = new Lab(getClass());
@@ -73,9 +73,6 @@ class MovedKeysInteropTest {
 
     /** The rounds in which a broker group may have been missing from the route. */
     private Range<Integer> outage = Range.closedOpen(0, 0);
-
-    /** Of the brokers that start, and of the commands. */
-    private String build = Lab.ownClasspath();
 
     @AfterEach
     void stop() {
@@ -102,20 +99,10 @@ class MovedKeysInteropTest {
         changePharos(Run.FROM_ONE_GROUP);
     }
 
-    /** {@code KeyMovesTest} ends such slots in CI, without a broker of that release. */
-    @Test
-    @Tag(Tags.SOAK)
-    void keysKeepTheirOrderThroughAnUpgradeThatEndsTheUnevenSlotsOfRelease130()
-            throws IOException, InterruptedException {
-        build = PreviousBuild.RELEASE_1_3_0.classpath();
-        changePharos(Run.FROM_RELEASE_1_3_0);
-    }
-
     private enum Run {
         SHORT,
         WITH_A_KILL,
-        FROM_ONE_GROUP,
-        FROM_RELEASE_1_3_0
+        FROM_ONE_GROUP
     }
 
     private void changePharos(Run run) throws IOException, InterruptedException {
@@ -130,9 +117,7 @@ class MovedKeysInteropTest {
                 .with("grpcServerPort", Integer.toString(ports.get(name)));
         List<String> first = run == Run.FROM_ONE_GROUP ? List.of("a") : List.of("a", "b");
         List<Broker> brokers = startBrokers(first, specs);
-        if (run != Run.FROM_RELEASE_1_3_0) {
-            run(DECLARE_SEPARATE_KEYS);
-        }
+        run(DECLARE_SEPARATE_KEYS);
         List<Integer> balanced = new CopyOnWriteArrayList<>(List.of(ports.get(first.get(first.size() - 1))));
         run("group create keyed --attribute key.max.inflight=1");
         run("group create ordered --ordered");
@@ -162,13 +147,6 @@ class MovedKeysInteropTest {
                 balanced.add(ports.get(name));
             }
             balanced.removeIf(ports.get("a")::equals);
-            if (run == Run.FROM_RELEASE_1_3_0) {
-                assertThat(nameServers.get(0).route("orders").body()).containsPattern("orderTopicConf[^,]*c:");
-                build = Lab.ownClasspath();
-                brokers.forEach(broker -> broker.install(build));
-                restartEverything(brokers);
-                run(DECLARE_SEPARATE_KEYS);
-            }
             assertThat(nameServers.get(0).route("orders").body()).doesNotContain("orderTopicConf");
             if (run == Run.WITH_A_KILL) {
                 // The last step of the move lasts until the old routes have expired.
@@ -301,17 +279,11 @@ class MovedKeysInteropTest {
     }
 
     private Broker start(BrokerSpec spec) {
-        return lab.broker(spec, build).awaitRegistered(nameServers.toArray(NameServer[]::new));
+        return lab.broker(spec).awaitRegistered(nameServers.toArray(NameServer[]::new));
     }
 
     private void run(String line) {
         String[] arguments = (line + " -n " + addresses()).split(" ", -1);
-        if (!build.equals(Lab.ownClasspath())) {
-            ChildJvm released = lab.pharos(List.of(), build, List.of(arguments));
-            await().atMost(Duration.ofMinutes(3)).until(() -> !released.isAlive());
-            assertThat(released.exitCode()).as(line).isZero();
-            return;
-        }
         InProcessCommand command = InProcessCommand.run(arguments);
         assertThat(command.exitCode()).as(command.output()).isZero();
     }

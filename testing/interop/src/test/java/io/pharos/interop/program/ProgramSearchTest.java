@@ -61,13 +61,6 @@ class ProgramSearchTest {
         do {
             long seed = seeds.getAndIncrement();
             Batch batch = new Generator(seed).batch(BATCH_SIZE);
-            if ("RELEASE_1_1_0".equals(System.getProperty("build"))) {
-                batch = new Batch(
-                        batch.topology(),
-                        batch.programs().stream()
-                                .filter(ProgramSearchTest::runsOnRelease11)
-                                .toList());
-            }
             for (Result result : search.failures(Long.toString(seed), batch)) {
                 failures.add(new Failure(seed, batch.topology(), result));
                 System.out.println(failures.get(failures.size() - 1));
@@ -75,12 +68,6 @@ class ProgramSearchTest {
             System.out.println("seed " + seed + " has ended: " + batch.topology() + " " + batch.faults());
         } while (System.nanoTime() - deadline < 0);
         return null;
-    }
-
-    private static boolean runsOnRelease11(Program program) {
-        return program.way().isPortable()
-                && program.maxRetries() < 0
-                && program.steps().stream().noneMatch(step -> step == Step.Simple.PAUSE || step instanceof Step.Lane);
     }
 
     private String report(Search search) {

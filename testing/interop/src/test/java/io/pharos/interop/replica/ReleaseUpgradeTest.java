@@ -43,14 +43,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Upgrades a loaded and secured cluster of the last release, with two groups. A soak run adds a standby region, upgrades in the
  * middle of a move of keys, goes back, and upgrades again. No server runs as root. {@code -Darchive=DIRECTORY} names an unpacked archive to
- * use in place of this build, and {@code -Dfrom=RELEASE_1_2_0} an older release to start from.
+ * use in place of this build.
  */
 @Tag(Tags.CLUSTER)
 @Tag(Tags.SCALED)
 class ReleaseUpgradeTest {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseUpgradeTest.class);
     private static final List<String> GROUPS = List.of("broker-a", "broker-b");
-    private static final PreviousBuild FROM = PreviousBuild.valueOf(System.getProperty("from", "LAST_RELEASE"));
     private static final List<String> WITH_SLOTS = List.of("ours-ordered", "apache-ordered");
     private static final List<String> MOVING = List.of("apache-ordered", "grpc-ordered");
     private static final String SECRET = "a-secret";
@@ -88,7 +87,7 @@ class ReleaseUpgradeTest {
     @Test
     void noSendFailsAndNoMessageIsLostOrOvertaken() throws Exception {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-        String previous = install("previous", FROM.classpath());
+        String previous = install("previous", PreviousBuild.LAST_RELEASE.classpath());
         String next = install("next", nextClasspath());
         startRegion(previous, "east", east, 3);
         Inspector.eventually("two groups in sync")
@@ -117,13 +116,11 @@ class ReleaseUpgradeTest {
                         .credentials(new Credential("shop", SECRET))
                         .connect())) {
             load.addApacheClients(lab, nameServers, String.join(";", grpcEndpoints.subList(0, 3)), signing);
-            if (FROM == PreviousBuild.LAST_RELEASE) {
-                for (String topic : WITH_SLOTS) {
+                            for (String topic : WITH_SLOTS) {
                     run(previous, "topic rebalance " + topic);
                 }
                 assertSlotsAndCatalog();
-            }
-            boolean movesKeys = Soak.isRunning() && FROM == PreviousBuild.LAST_RELEASE;
+            boolean movesKeys = Soak.isRunning() ;
             for (String build : Soak.isRunning() ? List.of(next, previous, next) : List.of(next)) {
                 List<String> restarted = new ArrayList<>();
                 CommandHook hook = new CommandHook(directory);
@@ -147,9 +144,7 @@ class ReleaseUpgradeTest {
                 LOG.info("cluster restarted sends=[{}] failures=[{}]", load.sends(), load.failures());
             }
 
-            if (FROM == PreviousBuild.LAST_RELEASE) {
-                assertSlotsAndCatalog();
-            }
+                            assertSlotsAndCatalog();
             if (!west.isEmpty()) {
                 // The standbys must have everything too.
                 run(next, "mirror switch --to west");

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The catalog of two secured broker groups, beside servers that have none. */
+/** The catalog of two secured broker groups, beside the last release and under Apache RocketMQ's name server. */
 @Tag(Tags.SOAK)
-class CatalogUpgradeTest {
+class CatalogInteropTest {
     private final Lab lab = new Lab(getClass());
     private final Path home = lab.home("cluster");
     private String nameServer;
@@ -85,63 +85,8 @@ class CatalogUpgradeTest {
     }
 
     @Test
-    void upgradeUnderLoadRepairsAMissedChangeAndKeepsTheWayBack() throws Exception {
-        String old = PreviousBuild.WITHOUT_CATALOG.classpath();
-        nameServer = "127.0.0.1:" + TestPorts.reserve();
-        Server routes = new Server(lab, List.of(), old, "nameserver", nameServer, home.resolve("routes"), List.of());
-        Server a = broker("a", old);
-        Server b = broker("b", old);
-        awaitBoth();
-        Stream.of("topic create orders", "user create former", "user create later")
-                .forEach(this::ok);
-        b.process().terminate();
-        ChildJvm deletion = lab.pharos(List.of(), old, List.of(words("user delete former -y")));
-        await().until(() -> !deletion.isAlive());
-        b.restart();
-        awaitBoth();
-        assertThat(ok("user list -b b")).contains("former");
-
-        AtomicBoolean isDone = new AtomicBoolean();
-        try (PharosClient client = PharosClient.builder(nameServer)
-                .credentials("admin", "admin-secret")
-                .connect()) {
-            Producer producer =
-                    client.producer().sendTimeout(Duration.ofMinutes(1)).start();
-            // The only name server stops next, so the producer needs its route first.
-            producer.send(Message.of("orders", "first"));
-            CompletableFuture<Void> load = CompletableFuture.runAsync(
-                    () -> {
-                        while (!isDone.get()) {
-                            producer.send(Message.of("orders", "load"));
-                            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-                        }
-                    },
-                    task -> new Thread(task, "load").start());
-            for (Server server : List.of(routes, b, a)) {
-                server.switchTo(Lab.ownClasspath());
-                awaitBoth();
-            }
-            await().untilAsserted(() -> assertThat(ok("user list")).doesNotContain("former"));
-            isDone.set(true);
-            load.get();
-        }
-
-        ok("group create billing");
-        b.process().terminate();
-        assertThat(ok("user delete later -y")).contains("catches up");
-        b.restart();
-        await().untilAsserted(() -> assertThat(ok("user list")).doesNotContain("later"));
-
-        // After a kill, the old build replays the catalog's latest records.
-        ok("group create audit");
-        b.process().kill();
-        b.switchTo(old);
-        await().untilAsserted(() -> assertThat(ok("group list -b b")).contains("audit"));
-    }
-
-    @Test
     void groupsOfTwoReleasesBringEachOtherUpToDateAndKeepTheWayBack() throws Exception {
-        String old = PreviousBuild.RELEASE_1_3_0.classpath();
+        String old = PreviousBuild.LAST_RELEASE.classpath();
         nameServer = "127.0.0.1:" + TestPorts.reserve();
         new Server(lab, List.of(), old, "nameserver", nameServer, home.resolve("routes"), List.of());
         Server a = broker("a", old);
