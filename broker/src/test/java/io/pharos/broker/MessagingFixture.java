@@ -1,5 +1,8 @@
 package io.pharos.broker;
 
+import io.pharos.broker.core.queue.LocalQueues;
+import io.pharos.broker.core.queue.LongPolls;
+import io.pharos.broker.client.filter.SqlFilters;
 import io.pharos.base.FileOps;
 import io.pharos.broker.client.filter.TagSelection;
 import io.pharos.broker.client.session.ClientSettings;
@@ -28,7 +31,6 @@ import io.pharos.broker.send.producer.Sending;
 import io.pharos.broker.send.producer.Writability;
 import io.pharos.broker.state.offset.Offsets;
 import io.pharos.broker.state.offset.StoreQueues;
-import io.pharos.broker.state.position.PullPositions;
 import io.pharos.broker.state.topic.TopicSettings;
 import io.pharos.broker.state.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
@@ -133,11 +135,6 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
     }
 
     public MessagingFixture(Path folder, PullSettings settings, boolean syncFlush) throws IOException {
-        this(folder, settings, syncFlush, PullProgress.class, PullPositions.class);
-    }
-
-    /** Pulls see the offsets only through the given interfaces. */
-    MessagingFixture(Path folder, PullSettings settings, boolean syncFlush, Class<?>... views) throws IOException {
         // On the default file system, so that a simulated disk fault affects only messages.
         log = new MasterLog(Path.of(folder.toString(), "tables"), clock);
         topics = log.start(() -> log.openTopics(
@@ -183,11 +180,10 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
         pulling = new Pulling(
                 store,
                 new PullRules("b", () -> (permission & 4) != 0, topics::find, this, settings),
-                progress(views),
+                progress(),
                 settings,
                 clock,
-                this,
-                task -> disk.execute(task));
+                this, task -> disk.execute(task), new SqlFilters(task -> disk.execute(task), clock), new LongPolls(new LocalQueues(store), clock));
         woken[0] = pulling;
         pulling.start(scheduler);
         RequestTable.Builder table = RequestTable.builder();
@@ -203,7 +199,7 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
     }
 
     /** A broker's own adapter, with its refusals added to {@link #heard}. */
-    private PullProgress progress(Class<?>... views) {
+    private PullProgress progress() {
         StuckQueues stuck = new StuckQueues(
                 clients,
                 1_000,
@@ -216,7 +212,7 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
                 stuck,
                 new LogLimiter(clock, "commits", Duration.ofSeconds(10), 20),
                 group -> groupExists());
-        return (PullProgress) Proxy.newProxyInstance(getClass().getClassLoader(), views, (proxy, method, arguments) -> {
+        return (PullProgress) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {PullProgress.class}, (proxy, method, arguments) -> {
             if (method.getName().equals("refused")) {
                 heard.add("refused %s %s %s %s".formatted(arguments[0], arguments[1], arguments[2], arguments[4]));
             }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The state records of one component, for callers that may block. Thread-safe. */
-public final class ChangeLog implements TableLog {
+public final class ChangeLog  {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int SCAN_BATCH = 256;
 
@@ -29,7 +29,7 @@ public final class ChangeLog implements TableLog {
         this.store = store;
     }
 
-    @Override
+    /** False on a slave. */
     public boolean isWritable() {
         return store.fenced().isEmpty();
     }
@@ -40,7 +40,6 @@ public final class ChangeLog implements TableLog {
      * @throws RequestFailed 14 if the broker is no master, or its disk or its replicas did not accept the change. A change
      *     that was appended may still be applied later
      */
-    @Override
     public void commit(byte[] change) throws IOException {
         commit(change, () -> {});
     }
@@ -69,7 +68,6 @@ public final class ChangeLog implements TableLog {
      *
      * @throws RequestFailed 14 while a change that has timed out is undecided
      */
-    @Override
     public void requireSettled() {
         // After a truncation, the log ends before the awaited offset.
         if (!timedOut.isDone() && state.appliedOffset() < end()) {
@@ -152,7 +150,7 @@ public final class ChangeLog implements TableLog {
     }
 
     /** The component has changed without a record, so its next snapshot must be written. */
-    @Override
+    /** The table has changed in memory alone, because the log is not writable. */
     public void changedLocally() {
         state.snapshots().touch(component);
     }

@@ -8,7 +8,6 @@ import io.pharos.broker.core.queue.LongPolls;
 import io.pharos.broker.core.queue.ReadPacer;
 import io.pharos.broker.core.queue.ReadPermit;
 import io.pharos.broker.core.queue.ReadResult;
-import io.pharos.broker.state.position.PullPositions;
 import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.Redirect;
 import io.pharos.protocol.broker.PullMessage;
@@ -45,7 +44,6 @@ final class HeldPulls {
     private final PullReader reader;
     private final PacedReader paced;
     private final PullProgress progress;
-    private final PullPositions positions;
     private final Clock clock;
     private final AtomicInteger size = new AtomicInteger();
 
@@ -54,14 +52,12 @@ final class HeldPulls {
             LongPollQuota quota,
             PullReader reader,
             PullProgress progress,
-            PullPositions positions,
             Clock clock) {
         this.polls = polls;
         this.quota = quota;
         this.reader = reader;
         paced = new PacedReader(reader, polls.source());
         this.progress = progress;
-        this.positions = positions;
         this.clock = clock;
     }
 
@@ -127,7 +123,7 @@ final class HeldPulls {
         for (QueueName queue : polls.queues()) {
             if (queue.topic().equals(topic)) {
                 for (Held pull : polls.removeIf(queue, Held.class, held -> true)) {
-                    if (!pull.isRedirectedBy(positions::decideAfterDeletion)) {
+                    if (!pull.isRedirectedBy(progress::decideAgain)) {
                         pull.release();
                     }
                 }
@@ -227,7 +223,7 @@ final class HeldPulls {
         public boolean isDue(long nowNanos) {
             return isOverdue(nowNanos)
                     || (paused && !polls.isPaused(request.consumerGroup()))
-                    || (awaitsHandover && !positions.handover().mustWait(caller));
+                    || (awaitsHandover && !progress.handover().mustWait(caller));
         }
 
         private boolean isOverdue(long nowNanos) {
@@ -268,7 +264,7 @@ final class HeldPulls {
 
         @Override
         public void release() {
-            if (endsWithoutQueue() || (isResetPending() && isRedirectedBy(positions::decideAgain))) {
+            if (endsWithoutQueue() || (isResetPending() && isRedirectedBy(progress::decideAgain))) {
                 return;
             }
             if (isWithheld(request, offset)) {
@@ -290,7 +286,7 @@ final class HeldPulls {
 
         /** Responds without messages if its consumer does not have the queue, and returns whether it has done so. */
         private boolean endsWithoutQueue() {
-            if (!awaitsHandover && !positions.handover().hasLost(caller)) {
+            if (!awaitsHandover && !progress.handover().hasLost(caller)) {
                 return false;
             }
             try {
@@ -328,7 +324,7 @@ final class HeldPulls {
         }
 
         private void respond(ReadResult result) {
-            response.complete(reader.reply(request, caller, positions.handover(), result));
+            response.complete(reader.reply(request, caller, progress.handover(), result));
         }
 
         private boolean isResetPending() {
@@ -341,7 +337,7 @@ final class HeldPulls {
             offset = request.queueOffset();
             // A reset also repeats what pops have finished.
             tags = tags.skipping(null);
-            if (!endsWithoutQueue() && (!isResetPending() || !isRedirectedBy(positions::decideAgain))) {
+            if (!endsWithoutQueue() && (!isResetPending() || !isRedirectedBy(progress::decideAgain))) {
                 wake();
             }
         }

@@ -2,6 +2,10 @@ package io.pharos.broker.consume.pull;
 
 import io.pharos.protocol.broker.PullMessage;
 import java.util.OptionalLong;
+import io.pharos.broker.state.position.Positions;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.QueueHandoverRule;
+import io.pharos.broker.state.position.Redirect;
 import org.jspecify.annotations.Nullable;
 
 /** The consumer offset operations that pulls need. Thread-safe. */
@@ -17,49 +21,35 @@ public interface PullProgress {
     /** Records why a pull was rejected, for the diagnosis of stuck queues. */
     void refused(String group, String topic, int queueId, long connectionId, String remark);
 
-    /** The first offset that a group has not consumed yet; empty when it has none in this queue. */
-    OptionalLong find(String group, String topic, int queueId);
-
-    /**
-     * Checks the offset that a push consumer requests. The group is reset to its first unconsumed message if a power
-     * failure lost messages that it had consumed, or if its topic was deleted and recreated.
-     */
-    void resume(String group, String topic, int queueId, long offset);
-
-    /** No longer called. Not part of the public API. */
-    default void resumeAfterPromotion(PullMessage pull, boolean maySeek) {}
-
-    /** No longer called. Not part of the public API. */
-    default @Nullable String logId() {
-        return null;
-    }
-
-    /** No longer called. Not part of the public API. */
-    default long intactTo(String topic, int queueId) {
-        return Long.MAX_VALUE;
-    }
-
     /** Returns the target of a pending offset reset; empty if there is none. */
     OptionalLong findReset(String group, String topic, int queueId);
 
-    /** Records that the group has followed a reset, so that its commits are accepted again. */
-    void endReset(String group, String topic, int queueId);
+    /** The generation that a response to Pharos's client names; null on a slave that does not know the one that was sent. */
+    @Nullable
+    String generation(String topic, @Nullable String sent);
 
-    /** Records the offset requested by a consumer that can seek. */
-    void seek(String group, String topic, int queueId, long offset);
+    /** The id of a group's member on a connection; null before its heartbeat. */
+    @Nullable
+    String clientId(String group, long connectionId);
 
-    /** Commits the offset that a pull carries. An impossible offset is ignored. */
-    void commit(String group, String topic, int queueId, long offset);
+    /** See {@link Positions#isDoubted}. */
+    boolean isDoubted(PullMessage pull, QueueCaller caller);
 
-    /** Commits an offset with the sender's connection, by which a stale commit is recognized. */
-    default void commit(String group, String topic, int queueId, long offset, long connectionId) {
-        commit(group, topic, queueId, offset);
-    }
+    /** Whether {@link #decide} may read from disk. */
+    boolean mayBlock(PullMessage pull, QueueCaller caller);
 
-    /** Whether a pull below the group's offset is provably stale, and not a deliberate rewind. */
-    default boolean isStale(String group, String topic, int queueId, long offset, long connectionId) {
-        return false;
-    }
+    /** What a group's member on a connection does with a redirect, if it is one of Apache RocketMQ's broadcasting consumers. */
+    QueueCaller.Client broadcastingClient(String group, long connectionId);
+
+    QueueHandoverRule handover();
+
+    /** Applies the commit that a pull carries, and decides on the pull. Returns null if it is served. */
+    @Nullable
+    Redirect decide(PullMessage pull, QueueCaller caller);
+
+    /** Decides on a waiting pull after a reset, or after the deletion of its topic. Returns null if it is still served. */
+    @Nullable
+    Redirect decideAgain(PullMessage pull, QueueCaller caller);
 
     /** Records that a pull at {@code from} was served, and that the next one should start at {@code next}. */
     void pulled(String group, String topic, int queueId, long from, long next, long connectionId);

@@ -6,7 +6,6 @@ import io.pharos.broker.client.session.StuckQueues;
 import io.pharos.broker.state.offset.Offsets;
 import io.pharos.broker.state.position.PositionRules.Buffer;
 import io.pharos.broker.state.position.Positions;
-import io.pharos.broker.state.position.PullPositions;
 import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Connects pulls to the offset table. No state is kept for a group that does not exist, because a consumer can invent
  * any number of names. Thread-safe.
  */
-public final class PulledOffsets implements PullProgress, PullPositions {
+public final class PulledOffsets implements PullProgress {
     private static final Logger LOG = LoggerFactory.getLogger(PulledOffsets.class);
 
     /** The ordinal of Apache RocketMQ 5.2.0, from which on {@code LocalFileOffsetStore} stores a redirect. */
@@ -133,7 +132,7 @@ public final class PulledOffsets implements PullProgress, PullPositions {
             tryCommit(caller.group(), queue, offset, () -> positions.commit(caller, offset, isContinuation, false));
         }
         long groupOffset =
-                find(caller.group(), caller.topic(), caller.queueId()).orElse(0);
+                offsets.find(caller.group(), caller.topic(), caller.queueId()).orElse(0);
         boolean isStale =
                 clients.positions().isStalePull(caller.group(), queue, connectionId, pull.queueOffset(), groupOffset);
         return decide(pull, caller, isStale, Buffer.UNFINISHED);
@@ -164,37 +163,8 @@ public final class PulledOffsets implements PullProgress, PullPositions {
     }
 
     @Override
-    public OptionalLong find(String group, String topic, int queueId) {
-        return offsets.find(group, topic, queueId);
-    }
-
-    @Override
-    public void resume(String group, String topic, int queueId, long offset) {
-        offsets.resume(group, topic, queueId, offset);
-    }
-
-    @Override
     public OptionalLong findReset(String group, String topic, int queueId) {
         return offsets.findReset(group, topic, queueId);
-    }
-
-    @Override
-    public void endReset(String group, String topic, int queueId) {
-        offsets.followReset(group, topic, queueId);
-    }
-
-    @Override
-    public void seek(String group, String topic, int queueId, long offset) {
-        offsets.seek(group, topic, queueId, offset);
-    }
-
-    @Override
-    public void commit(String group, String topic, int queueId, long offset) {
-        tryCommit(
-                group,
-                new QueueName(topic, queueId),
-                offset,
-                () -> offsets.commit(group, topic, queueId, offset, true));
     }
 
     private void tryCommit(String group, QueueName queue, long offset, Runnable commit) {
@@ -227,7 +197,7 @@ public final class PulledOffsets implements PullProgress, PullPositions {
             if (next > from) {
                 positions.starts().delivered(group, topic, connectionId);
             }
-            long groupOffset = find(group, topic, queueId).orElse(0);
+            long groupOffset = offsets.find(group, topic, queueId).orElse(0);
             clients.positions().pulled(group, new QueueName(topic, queueId), connectionId, from, next, groupOffset);
             stuck.pulled(group, topic, queueId, connectionId);
         }

@@ -12,7 +12,6 @@ import io.pharos.broker.core.queue.LongPolls;
 import io.pharos.broker.core.queue.ReadPacer;
 import io.pharos.broker.core.queue.ReadPermit;
 import io.pharos.broker.core.queue.ReadResult;
-import io.pharos.broker.state.position.PullPositions;
 import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
@@ -56,7 +55,6 @@ public final class Pulling implements ArrivalListener {
     private final MessageStore store;
     private final PullRules rules;
     private final PullProgress progress;
-    private final PullPositions positions;
 
     private volatile PullSettings settings;
     private final Clock clock;
@@ -81,40 +79,6 @@ public final class Pulling implements ArrivalListener {
             PullSettings settings,
             Clock clock,
             PullObserver observer,
-            Executor disk) {
-        this(store, rules, progress, settings, clock, observer, disk, new SqlFilters(disk, clock));
-    }
-
-    /** Creates the service with the given SQL92 filters. */
-    public Pulling(
-            MessageStore store,
-            PullRules rules,
-            PullProgress progress,
-            PullSettings settings,
-            Clock clock,
-            PullObserver observer,
-            Executor disk,
-            SqlFilters filters) {
-        this(
-                store,
-                rules,
-                progress,
-                settings,
-                clock,
-                observer,
-                disk,
-                filters,
-                new LongPolls(new LocalQueues(store), clock));
-    }
-
-    /** Creates the service with a long poll registry that it shares with pop. Not part of the public API. */
-    public Pulling(
-            MessageStore store,
-            PullRules rules,
-            PullProgress progress,
-            PullSettings settings,
-            Clock clock,
-            PullObserver observer,
             Executor disk,
             SqlFilters filters,
             LongPolls polls) {
@@ -129,9 +93,8 @@ public final class Pulling implements ArrivalListener {
         this.disk = disk;
         LongPollQuota quota = polls.newQuota("waiting_pulls", settings.mostWaiting(), RETAINED_PER_PULL);
         reader = new PullReader(polls.source(), progress, observer, filters, disk, clock);
-        positions = progress instanceof PullPositions own ? own : new ProgressAdapter(progress, reader);
         paced = new PacedReader(reader, polls.source());
-        held = new HeldPulls(polls, quota, reader, progress, positions, clock);
+        held = new HeldPulls(polls, quota, reader, progress, clock);
         early = new EarlyPulls(quota);
     }
 
@@ -166,7 +129,7 @@ public final class Pulling implements ArrivalListener {
             }
             String sent = exchange.command().ext().get(ContinuedPull.LOG_ID);
             // Read before the messages, so that a break in between makes the consumer repeat them.
-            String current = positions.generation(request.topic(), sent);
+            String current = progress.generation(request.topic(), sent);
             if (current == null) {
                 return begin(limited, exchange, ContinuedPull.DELIBERATE);
             }
@@ -214,7 +177,7 @@ public final class Pulling implements ArrivalListener {
                 && caller.clientId() == null
                 && caller.generation() == null
                 && request.suspendMillis() > 0
-                && positions.isDoubted(request, caller);
+                && progress.isDoubted(request, caller);
     }
 
     private boolean isEarly(EarlyPulls.Early pull) {
@@ -222,7 +185,7 @@ public final class Pulling implements ArrivalListener {
         PullGroups.Subscribed subscribed = rules.subscribed(request, pull.connection());
         return rules.isEarly(request, subscribed)
                 || (pull.needsClientId()
-                        && positions.clientId(
+                        && progress.clientId(
                                         request.consumerGroup(),
                                         pull.connection().id())
                                 == null);
@@ -287,7 +250,7 @@ public final class Pulling implements ArrivalListener {
         TagSelection tags = rules.selectionOf(request, connection, subscribed, filters);
         QueueCaller caller = callerOf(request, connection, subscribed, generation);
         // The first access to a queue's files blocks on disk I/O, and a commit accesses them too.
-        return polls.source().isUnopened(request.topic(), request.queueId()) || positions.mayBlock(request, caller)
+        return polls.source().isUnopened(request.topic(), request.queueId()) || progress.mayBlock(request, caller)
                 ? offload(disk, request, connection, () -> decide(request, caller, tags))
                 : decide(request, caller, tags);
     }
@@ -303,7 +266,7 @@ public final class Pulling implements ArrivalListener {
                 kind,
                 generation == null ? apacheClientOf(request, connection, kind) : QueueCaller.Client.PHAROS,
                 connection,
-                positions.clientId(group, connection.id()),
+                progress.clientId(group, connection.id()),
                 generation,
                 group,
                 request.topic(),
@@ -317,7 +280,7 @@ public final class Pulling implements ArrivalListener {
             case BROADCAST ->
                 isLitePull(request)
                         ? QueueCaller.Client.LIBRARY_WITH_FIXED_FILE
-                        : positions.broadcastingClient(request.consumerGroup(), connection.id());
+                        : progress.broadcastingClient(request.consumerGroup(), connection.id());
         };
     }
 
@@ -340,14 +303,14 @@ public final class Pulling implements ArrivalListener {
         if (needsClientId(request, caller) && mayAwaitHeartbeat(request, caller.connection())) {
             return awaitHeartbeat(request, caller.connection(), null, true);
         }
-        QueueHandoverRule handover = positions.handover();
+        QueueHandoverRule handover = progress.handover();
         long holdMillis = holdMillis(request);
         if (!handover.admit(request, caller, holdMillis)) {
             return holdMillis > 0 && !polls.isReleased()
                     ? held.holdForHandover(request, caller, deadline(holdMillis))
                     : CompletableFuture.completedFuture(reader.popped(request));
         }
-        Redirect decided = positions.decide(request, caller);
+        Redirect decided = progress.decide(request, caller);
         Redirect redirect = decided == null ? handover.redirect(caller, request.queueOffset()) : decided;
         CompletionStage<Reply> reply = redirect == null
                 ? read(request, caller, tags.skipping(handover.finished(caller, request.queueOffset())))
@@ -448,7 +411,7 @@ public final class Pulling implements ArrivalListener {
                 PullReader.responseCode(result.status(), request.queueOffset()) == ResponseCode.PULL_NOT_FOUND;
         return isEmpty && holdMillis > 0 && !polls.isReleased()
                 ? held.hold(request, caller, tags, result.next(), deadline(holdMillis))
-                : CompletableFuture.completedFuture(reader.reply(request, caller, positions.handover(), result));
+                : CompletableFuture.completedFuture(reader.reply(request, caller, progress.handover(), result));
     }
 
     private long holdMillis(PullMessage request) {

@@ -45,11 +45,6 @@ final class DelayProgress {
         return stored.offsets().getOrDefault(level, 0L);
     }
 
-    /** Whether these offsets are the stored ones. A level that is not stored is at 0. */
-    boolean has(Map<Integer, Long> offsets) {
-        return offsets.entrySet().stream().allMatch(level -> of(level.getKey()) == level.getValue());
-    }
-
     /** Stores the offsets of levels if they have changed. */
     synchronized void write(Map<Integer, Long> offsets) throws IOException {
         SortedMap<Integer, Long> changed = new TreeMap<>(stored.offsets());

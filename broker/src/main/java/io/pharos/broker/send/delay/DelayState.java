@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Delay progress as the commit log determines it. A delivered message names its level and queue offset, so delivery and
  * progress are one record. Skipped messages get a state record: level (4 bytes), next offset (8).
  */
-final class DelayState implements StateComponent, DelayLog {
+final class DelayState implements StateComponent {
     private static final int OFFSET_BITS = 44;
 
     private final List<DelayLevel> levels;
@@ -42,8 +42,8 @@ final class DelayState implements StateComponent, DelayLog {
         return offsets;
     }
 
-    @Override
-    public void deliver(DelayLevel level, long queueOffset, Message message) {
+    /** Appends the message that has waited at an offset of its level. */
+    void deliver(DelayLevel level, long queueOffset, Message message) {
         long mark = Origin.DELAY.mark((long) level.number << OFFSET_BITS | queueOffset);
         var unused = writer.append(
                 new Message(
@@ -60,8 +60,8 @@ final class DelayState implements StateComponent, DelayLog {
                 false);
     }
 
-    @Override
-    public CompletableFuture<?> skipTo(DelayLevel level, long offset) {
+    /** Drops a level's messages before an offset. */
+    CompletableFuture<?> skipTo(DelayLevel level, long offset) {
         return writer.commit(
                 this, new Encoder().int32(level.number).int64(offset).toBytes());
     }

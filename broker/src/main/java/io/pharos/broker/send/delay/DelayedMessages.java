@@ -37,13 +37,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers delayed messages to their topics when they are due. Thread-safe.
  *
- * <p>In a broker, progress is part of the commit log ({@link #load}), so each message is delivered once. Without a state
- * log ({@link #start}), progress is saved every second, and a crash may repeat deliveries.
+ * <p>Progress is part of the commit log, so each message is delivered once.
  */
 public final class DelayedMessages implements ArrivalListener {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedMessages.class);
-    private static final Duration STORE_PERIOD = Duration.ofSeconds(1);
-
     /** A message arrives when it is confirmed, which can be long after its delay began. */
     private static final long MAX_FIRST_CHECK_MILLIS = 100;
 
@@ -56,12 +53,7 @@ public final class DelayedMessages implements ArrivalListener {
     private final List<DelayLevel> queues = new ArrayList<>();
     private volatile List<WorkLoop.Handle> handles = List.of();
 
-    private final DelayLog log;
-
-    /** The offsets of all levels when the log ended at {@link #seenEnd}. */
-    private Map<Integer, Long> seen = Map.of();
-
-    private long seenEnd;
+    private final DelayState log;
 
     private DelayedMessages(
             MessageStore store,
@@ -70,7 +62,7 @@ public final class DelayedMessages implements ArrivalListener {
             ToIntFunction<String> writeQueues,
             Clock clock,
             Scheduler scheduler,
-            Function<List<DelayLevel>, DelayLog> logs) {
+            StateLog state) {
         this.store = store;
         this.progress = progress;
         this.writeQueues = writeQueues;
@@ -82,7 +74,7 @@ public final class DelayedMessages implements ArrivalListener {
         for (int level = 1; level <= count; level++) {
             queues.add(new DelayLevel(store, level, levels.delay(Math.min(level, levels.count())), progress.of(level)));
         }
-        log = logs.apply(queues);
+        log = new DelayState(queues, progress, state);
     }
 
     /**
@@ -94,39 +86,12 @@ public final class DelayedMessages implements ArrivalListener {
     public record Replication(StateLog log, WorkLoop loop) {}
 
     /**
-     * Loads the delivery progress. Nothing is delivered before {@link #start}.
+     * Loads the delivery progress. The caller calls {@link #settle} once all queues have their ends.
      *
      * @param file {@code delayOffset.json}
      * @param levels the delays; messages in a removed level use the last delay
      * @param writeQueues returns a topic's current number of write queues; 0 if the topic does not exist
      * @throws IOException if the file or the queue of a level exists but cannot be read
-     */
-    public static DelayedMessages open(
-            MessageStore store,
-            DelayLevels levels,
-            Path file,
-            ToIntFunction<String> writeQueues,
-            Clock clock,
-            Scheduler scheduler)
-            throws IOException {
-        DelayedMessages delayed = new DelayedMessages(
-                store,
-                levels,
-                DelayProgress.open(file, FileOps.system(), clock),
-                writeQueues,
-                clock,
-                scheduler,
-                queues -> new FileOnlyDelayLog(store));
-        // A slave's progress may be ahead of the log that it is still fetching.
-        if (store.fenced().isEmpty()) {
-            delayed.settle();
-        }
-        return delayed;
-    }
-
-    /**
-     * As {@link #open}, with the progress in a state log and without the need for {@link #start}. The caller calls {@link
-     * #settle} once all queues have their ends. Not part of the public API.
      */
     public static DelayedMessages load(
             MessageStore store,
@@ -145,7 +110,7 @@ public final class DelayedMessages implements ArrivalListener {
                 writeQueues,
                 clock,
                 scheduler,
-                queues -> new DelayState(queues, progress, replication.log));
+                replication.log);
         store.expiry().keepWaiting(delayed::undelivered);
         delayed.runOn(replication.loop);
         return delayed;
@@ -161,14 +126,24 @@ public final class DelayedMessages implements ArrivalListener {
             if (level.offset() > end) {
                 LOG.warn("delay offset moved back level=[{}] offset=[{}] end=[{}]", level.number, level.offset(), end);
                 level.resetTo(end);
-                boolean unused = write(Map.of(level.number, end));
+                write(Map.of(level.number, end));
             }
         }
     }
 
-    /** The progress as replicated state. Needs {@link #load}. Not part of the public API. */
+    private void write(Map<Integer, Long> offsets) {
+        try {
+            progress.write(offsets);
+        } catch (IOException failure) {
+            if (logLimiter.allows()) {
+                LOG.error("storing delay offsets failed; messages would be redelivered after a crash", failure);
+            }
+        }
+    }
+
+    /** The progress as replicated state. Not part of the public API. */
     public StateComponent component() {
-        return (DelayState) log;
+        return log;
     }
 
     /** The offset of each level's first undelivered message. */
@@ -176,19 +151,6 @@ public final class DelayedMessages implements ArrivalListener {
         return queues.stream()
                 .collect(Collectors.toMap(
                         level -> new QueueKey(DelayLevels.TOPIC, level.number - 1), DelayLevel::offset));
-    }
-
-    /**
-     * Starts delivery without a state log; to be called once.
-     *
-     * @deprecated a crash may repeat deliveries; use {@link #load}
-     */
-    @Deprecated
-    public void start() {
-        WorkLoop loop = new WorkLoop(scheduler, clock, () -> CompletableFuture.completedFuture(null));
-        runOn(loop);
-        loop.start();
-        Scheduler.Cancellation unused = scheduler.every(STORE_PERIOD, this::save);
     }
 
     private void runOn(WorkLoop loop) {
@@ -203,50 +165,9 @@ public final class DelayedMessages implements ArrivalListener {
         return new DelayOffsets(DataVersion.NONE, DelayState.offsetsOf(queues));
     }
 
-    /** Replaces the progress with that of an Apache RocketMQ master. Needs {@link #load}. */
+    /** Replaces the progress with that of an Apache RocketMQ master. */
     public void adopt(DelayOffsets offsets) throws IOException {
-        ((DelayState) log).adopt(offsets);
-    }
-
-    /** Stores the progress that was recorded at a log offset, once the log is flushed up to there. */
-    private void save() {
-        if (store.flushedTo() >= seenEnd) {
-            boolean unused = write(seen);
-            seen = next();
-            seenEnd = store.logEnd();
-        }
-    }
-
-    /**
-     * Stores the final progress, or an earlier one if not all deliveries were flushed. Must be called after the
-     * scheduler has stopped and the store is closed.
-     *
-     * @return false if some messages may be redelivered
-     * @deprecated only needed after {@link #start}; a state log writes the progress with its snapshots
-     */
-    @Deprecated
-    public boolean saveLast() {
-        if (store.flushedTo() >= store.logEnd()) {
-            return write(next());
-        }
-        save();
-        return progress.has(next());
-    }
-
-    private Map<Integer, Long> next() {
-        return DelayState.offsetsOf(queues);
-    }
-
-    private boolean write(Map<Integer, Long> offsets) {
-        try {
-            progress.write(offsets);
-            return true;
-        } catch (IOException failure) {
-            if (logLimiter.allows()) {
-                LOG.error("storing delay offsets failed; messages would be redelivered after a crash", failure);
-            }
-            return false;
-        }
+        log.adopt(offsets);
     }
 
     /**

@@ -129,14 +129,6 @@ final class GroupState implements StateComponent {
         }
     }
 
-    /** The same for a record, if the table has no log. */
-    void writeThrough(byte[] record) throws IOException {
-        Delta delta = Delta.decode(ByteBuffer.wrap(record));
-        if (delta.deleted.stream().allMatch(name -> byName.containsKey(name) || current.forbidden.containsKey(name))) {
-            writeThrough(delta);
-        }
-    }
-
     private void persist() throws IOException {
         synchronized (fileLock) {
             Version now = current;

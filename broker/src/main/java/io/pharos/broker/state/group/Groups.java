@@ -1,5 +1,6 @@
 package io.pharos.broker.state.group;
 
+import io.pharos.broker.core.statelog.ChangeLog;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.core.feature.ExtensionPoint;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The subscription groups of the broker, in Apache RocketMQ's {@code subscriptionGroup.json}. A change is durable before
- * its method returns. In a broker it is a commit log record and the file is a snapshot. Thread-safe.
+ * its method returns. It is a commit log record, and the file is a snapshot. Thread-safe.
  */
 public final class Groups {
     private static final int MAX_NAME_LENGTH = 120;
@@ -55,14 +56,14 @@ public final class Groups {
     private volatile boolean autoCreate;
     private final Object writeLock = new Object();
     private final GroupState state;
-    private final TableLog log;
+    private final ChangeLog log;
 
     private Groups(
-            TableFile file, boolean autoCreate, Clock clock, TableQuota quota, Function<GroupState, TableLog> logs) {
+            TableFile file, boolean autoCreate, Clock clock, TableQuota quota, StateLog stateLog) {
         this.quota = quota;
         this.autoCreate = autoCreate;
         state = new GroupState(file, clock);
-        log = logs.apply(state);
+        log = stateLog.changesOf(state);
         quota.countBy(() -> state.table().groups().size(), state::weight);
     }
 
@@ -74,36 +75,17 @@ public final class Groups {
     public record Change(@Nullable GroupConfig before, GroupConfig after) {}
 
     /**
-     * Loads the table and adds the groups of Apache RocketMQ's tools.
+     * Loads the table and adds the groups of Apache RocketMQ's tools. Not part of the public API.
      *
      * @param autoCreate whether a group is created when a consumer uses it
-     * @throws IOException if files exist but none is readable, so that groups are never lost silently
-     */
-    public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock) throws IOException {
-        return load(path, autoCreate, files, clock, TableQuota.UNLIMITED, state -> state::writeThrough);
-    }
-
-    /**
-     * Loads the table with a limit on its growth. Not part of the public API.
-     *
      * @param log stores the changes
+     * @throws IOException if files exist but none is readable, so that groups are never lost silently
      */
     public static Groups open(Path path, boolean autoCreate, FileOps files, Clock clock, TableQuota quota, StateLog log)
             throws IOException {
-        return load(path, autoCreate, files, clock, quota, log::changesOf);
-    }
-
-    private static Groups load(
-            Path path,
-            boolean autoCreate,
-            FileOps files,
-            Clock clock,
-            TableQuota quota,
-            Function<GroupState, TableLog> logs)
-            throws IOException {
         TableFile file = new TableFile(path, GroupTable::decode, files);
         Optional<byte[]> content = file.load("to start without groups");
-        Groups groups = new Groups(file, autoCreate, clock, quota, logs);
+        Groups groups = new Groups(file, autoCreate, clock, quota, log);
         if (content.isPresent()) {
             groups.state.load(GroupTable.decode(ByteBuffer.wrap(content.get())));
         }

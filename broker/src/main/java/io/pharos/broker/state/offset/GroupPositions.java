@@ -289,21 +289,6 @@ final class GroupPositions implements Positions {
         generations.lookedUp(connection, group, topic, queueId, generation, offset);
     }
 
-    /** Resets the group if a push consumer, of which nothing else is known, cannot have its offset from this generation. */
-    void resume(GroupTopic key, int queueId, long offset) {
-        Position position = table.position(key, queueId);
-        long intactTo =
-                generations.intactTo(key.topic(), queueId, generations.history().of(key.topic()));
-        Claim claim =
-                new Claim(QueueCaller.Kind.PUSH, Client.LIBRARY, offset, Math.max(intactTo, position.pulled()), false);
-        Redirect redirect =
-                PositionRules.pull(position, claim, Long.MAX_VALUE).result().orElse(null);
-        if (redirect != null && !position.isResetPending() && bounds.exists(key.topic(), queueId)) {
-            table.getOrCreate(key.checked()).update(queueId, now -> Position.resetTo(redirect.offset()));
-            offsets.changed(key);
-        }
-    }
-
     /** Starts a new generation of all queues at a log offset. */
     Break addBreak(Break.Cause cause, long logOffset) {
         return addBreak(Break.newGeneration(), cause, logOffset);

@@ -16,13 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The offset table on disk: {@code consumerOffset.json} in Apache RocketMQ's format, and a journal of later changes.
+ * The offset table on disk: {@code consumerOffset.json} in Apache RocketMQ's format, and the {@link OffsetJournal} of a stored directory.
  * Blocks on disk I/O. Callers must synchronize, except for {@link #version}.
  */
 final class OffsetFile {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetFile.class);
-
-    private static final long MAX_JOURNAL_BYTES = 64L << 20;
 
     private final TableFile table;
     private final OffsetJournal journal;
@@ -33,9 +31,6 @@ final class OffsetFile {
 
     private volatile DataVersion version = DataVersion.NONE;
 
-    /** Whether the last append failed, so that the warning is logged only once. */
-    private boolean isJournalSuspended;
-
     /**
      * Does not access the files yet.
      *
@@ -43,7 +38,7 @@ final class OffsetFile {
      */
     OffsetFile(Path path, FileOps files, Clock clock) {
         table = new TableFile(path, ConsumerOffsets::decode, files);
-        journal = new OffsetJournal(table.path(), files, MAX_JOURNAL_BYTES);
+        journal = new OffsetJournal(table.path(), files);
         this.clock = clock;
     }
 
@@ -113,26 +108,4 @@ final class OffsetFile {
         }
     }
 
-    /**
-     * Appends changes to the journal. A full journal drops them; the next table that is written includes them.
-     *
-     * @return false if the write failed, so that a retry may succeed
-     */
-    boolean append(ConsumerOffsets changes) {
-        try {
-            recordOutcome(journal.append(checksum, changes), "full");
-            return true;
-        } catch (IOException failure) {
-            recordOutcome(false, String.valueOf(failure));
-            return false;
-        }
-    }
-
-    private void recordOutcome(boolean appended, String reason) {
-        if (!appended && !isJournalSuspended) {
-            LOG.warn(
-                    "offset journal write failed, appends are suspended file=[{}] reason=[{}]", journal.path(), reason);
-        }
-        isJournalSuspended = !appended;
-    }
 }

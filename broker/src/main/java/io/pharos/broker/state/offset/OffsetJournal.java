@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes made since the offset table was written, kept next to it in {@code consumerOffset.journal}. It is never
- * flushed: it protects against a process crash, not a power loss. Callers must synchronize.
+ * Reads {@code consumerOffset.journal}, which has the changes that were made after the offset table was written. A broker writes
+ * no journal, but the store of an early build can have one. Callers must synchronize.
  *
  * <p>Each entry is a line that ends with LF, such as {@code 1a2b3c4d 5e6f7a8b {"offsetTable":{"T@G":{0:12}}}}.
  *
@@ -27,20 +27,17 @@ final class OffsetJournal {
 
     private final Path file;
     private final FileOps files;
-    private final long limit;
     private long bytes;
 
     /**
      * Does not access the file yet.
      *
      * @param table the file of the offset table
-     * @param limit the maximum size in bytes; appends beyond it are rejected
      */
-    OffsetJournal(Path table, FileOps files, long limit) {
+    OffsetJournal(Path table, FileOps files) {
         String name = String.valueOf(table.getFileName()).replaceFirst("\\.json$", "");
         this.file = table.resolveSibling(name + ".journal");
         this.files = files;
-        this.limit = limit;
     }
 
     Path path() {
@@ -98,23 +95,6 @@ final class OffsetJournal {
         } catch (RequestFailed foreign) {
             throw new IllegalStateException("a line with a valid checksum is not an offset table", foreign);
         }
-    }
-
-    /** Appends changes. Returns false if the journal is full. */
-    boolean append(int table, ConsumerOffsets changes) throws IOException {
-        byte[] body = changes.encode();
-        // The leading LF terminates a partial line that a failed write may have left.
-        byte[] start = ("\n" + formatChecksum(table) + formatChecksum(checksum(ByteBuffer.wrap(body))))
-                .getBytes(StandardCharsets.US_ASCII);
-        int size = start.length + body.length + 1;
-        if (bytes + size > limit) {
-            return false;
-        }
-        bytes += size;
-        files.append(
-                file,
-                ByteBuffer.allocate(size).put(start).put(body).put((byte) '\n').array());
-        return true;
     }
 
     /** Deletes the journal, once the table includes its changes. */

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The lines of the {@link HistoryFormat} and the {@link StartTable} are the names in a record of commits, the document in the snapshot, and a file of the
  * export. A master uses a break at once, and logs it as soon as its log accepts records.
  */
-final class OffsetState implements ReplicatedOffsets, OffsetLog {
+final class OffsetState implements ReplicatedOffsets {
     static final int DELETE_TOPIC = 2;
     static final int DELETE_GROUP = 3;
     private static final int COMMITS = 0;
@@ -249,16 +249,15 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
     }
 
     /** A slave's records of its clients stay with it. */
-    @Override
-    public void logHistory(String line) {
+    /** Queues a line of the history or the starts for the other replicas. */
+    void logHistory(String line) {
         if (master && unloggedHistory.size() < MAX_UNLOGGED_LINES) {
             unloggedHistory.add(line);
             isHistoryDue = true;
         }
     }
 
-    @Override
-    public boolean hasUnloggedHistory() {
+    boolean hasUnloggedHistory() {
         return isHistoryDue || isMarkDue;
     }
 
@@ -277,8 +276,8 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
         }
     }
 
-    @Override
-    public boolean offer(List<GroupTopic> keys) {
+    /** Appends the current state of entries without waiting; false if they were refused. */
+    boolean offer(List<GroupTopic> keys) {
         forgetConfirmed();
         keys.forEach(key -> unconfirmed.put(key, Long.MAX_VALUE));
         boolean appended = ((keys.isEmpty() && !isHistoryDue) || appendHistory()) && append(keys);
@@ -339,13 +338,13 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
         return true;
     }
 
-    @Override
-    public void commit(ConsumerOffsets entries, Runnable change) throws IOException {
+    /** Stores replaced entries, and then runs {@code change}, which makes the same change in the table. */
+    void commit(ConsumerOffsets entries, Runnable change) throws IOException {
         commit(TableChange.encode(REPLACEMENT, List.of(), entries.encode()), change);
     }
 
-    @Override
-    public void commitDeletion(int kind, String name, Runnable change) {
+    /** As {@link #commit}, for all offsets of a topic or a group. */
+    void commitDeletion(int kind, String name, Runnable change) {
         try {
             commit(TableChange.encode(kind, List.of(name), new byte[0]), change);
         } catch (IOException failure) {
@@ -364,8 +363,8 @@ final class OffsetState implements ReplicatedOffsets, OffsetLog {
         });
     }
 
-    @Override
-    public boolean committedOnSlave(GroupTopic key) {
+    /** Records a changed entry if the broker is a slave; false on a master. */
+    boolean committedOnSlave(GroupTopic key) {
         if (master) {
             return false;
         }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>An offset is that of the next message to consume. A commit survives a process crash after {@link #note}, and a
  * power loss after the next {@link #persist}. If a commit is lost, its messages are redelivered. Resets, copies and
  * deletions are on disk when their methods return. A group has no offset only where it never committed one, because the
- * table does not open if its files are unreadable. In a broker, changes are commit log records and the file is a snapshot.
+ * table does not open if its files are unreadable. Changes are commit log records and the file is a snapshot.
  *
  * <p>Thread-safe. Commits block on disk I/O only for a queue that has not been used since startup. Writes
  * are serialized.
@@ -58,21 +58,21 @@ public final class Offsets {
     /** Whether memory may be ahead of the file. Set after a change; cleared before the table is collected for a write. */
     private volatile boolean changed;
 
-    /** The entries that the journal lacks. A key is added after the change, and removed before the entry is collected. */
+    /** The entries that the log lacks. A key is added after the change, and removed before the entry is collected. */
     private final Set<GroupTopic> unlogged = ConcurrentHashMap.newKeySet();
 
-    private final OffsetLog log;
+    private final OffsetState log;
 
     private final ExtensionPoint<PopProgress> pop = new ExtensionPoint<>(PopProgress.class);
 
     private Offsets(
-            OffsetFile file, QueueBounds bounds, OffsetQuota quota, Clock clock, Function<Offsets, OffsetLog> logs) {
+            OffsetFile file, QueueBounds bounds, OffsetQuota quota, Clock clock, StateLog state) {
         this.file = file;
         this.bounds = bounds;
         this.quota = quota;
         table = new ProgressTable(quota);
         positions = new GroupPositions(this, table, quota, bounds, clock);
-        log = logs.apply(this);
+        log = new OffsetState(this, table, positions, state);
     }
 
     /**
@@ -85,21 +85,6 @@ public final class Offsets {
      *     exceed it are still loaded in full
      * @throws IOException if files exist but are unreadable or all corrupt; the message names the file and the remedy
      */
-    public static Offsets open(Path file, FileOps files, QueueBounds bounds, Clock clock, long maxOffsets)
-            throws IOException {
-        Offsets offsets = new Offsets(
-                new OffsetFile(file, files, clock),
-                bounds,
-                new OffsetQuota(maxOffsets, MemoryAccount.unlimited()),
-                clock,
-                self -> new FileOnlyOffsetLog(self, self.table, self.file));
-        offsets.load();
-        offsets.positions.addBreak(Break.Cause.LOSS, 0);
-        offsets.positions.rewindLost(0).forEach(offsets::changed);
-        return offsets;
-    }
-
-    /** Loads a table that stores its changes in a state log. Not part of the public API. */
     public static Offsets open(
             Path file,
             FileOps files,
@@ -114,7 +99,7 @@ public final class Offsets {
                 bounds,
                 new OffsetQuota(maxOffsets, memory),
                 clock,
-                self -> new OffsetState(self, self.table, self.positions, log));
+                log);
         offsets.load();
         return offsets;
     }
@@ -133,9 +118,9 @@ public final class Offsets {
                 journalEntries);
     }
 
-    /** The table as replicated state. Needs a state log. Not part of the public API. */
+    /** The table as replicated state.  Not part of the public API. */
     public ReplicatedOffsets replicated() {
-        return (ReplicatedOffsets) log;
+        return log;
     }
 
     /** The rules for consumers' pulls and commits. Not part of the public API. */
@@ -237,46 +222,6 @@ public final class Offsets {
     }
 
     /**
-     * Checks the offset at which a push consumer resumes. If it may be one of lost messages or of a deleted topic, and the
-     * group has not received the messages before it since, the group is reset to its stored offset.
-     */
-    public void resume(String group, String topic, int queueId, long offset) {
-        positions.resume(new GroupTopic(group, topic), queueId, offset);
-    }
-
-    /**
-     * The same as {@link #resume}.
-     *
-     * @deprecated a broker checks each consumer by itself
-     */
-    @Deprecated
-    public void resumeByCommit(String group, String topic, int queueId, long offset) {
-        positions.resume(new GroupTopic(group, topic), queueId, offset);
-    }
-
-    /**
-     * The same as {@link #resume}.
-     *
-     * @deprecated a broker checks each consumer by itself
-     */
-    @Deprecated
-    public void resumeAfterPromotion(
-            String group, String topic, int queueId, long position, long consumed, boolean maySeek) {
-        positions.resume(new GroupTopic(group, topic), queueId, position);
-    }
-
-    /**
-     * Records that a group without an offset may start anywhere in a queue, for {@link #resume}.
-     *
-     * @deprecated a broker checks each consumer by itself
-     */
-    @Deprecated
-    public void starting(String group, String topic, int queueId) {
-        long end = bounds.maxOffset(topic, queueId);
-        pulled(group, topic, queueId, end, end);
-    }
-
-    /**
      * Records that a consumer has started at the target of a reset. Late commits for messages that other members
      * consumed earlier are rejected until those messages have been redelivered. That state is in memory only.
      */
@@ -287,17 +232,6 @@ public final class Offsets {
             long end = bounds.maxOffset(topic, queueId);
             progress.update(queueId, position -> position.followReset(end));
             changed(key);
-        }
-    }
-
-    /**
-     * Records the offset requested by a consumer that can seek (not a push consumer). If it skips messages that an
-     * offset reset would redeliver, its commits are accepted again.
-     */
-    public void seek(String group, String topic, int queueId, long offset) {
-        TopicProgress progress = table.find(new GroupTopic(group, topic));
-        if (progress != null) {
-            progress.update(queueId, position -> position.seek(offset));
         }
     }
 
@@ -424,8 +358,7 @@ public final class Offsets {
     }
 
     /**
-     * Deletes a group's offsets in all topics, as {@link #deleteTopic} does. With a log, they stay if the record is
-     * rejected.
+     * Deletes a group's offsets in all topics, as {@link #deleteTopic} does. They stay if the record is rejected.
      */
     public void deleteGroup(String group) {
         pops().forget(group, null);
@@ -488,9 +421,8 @@ public final class Offsets {
     }
 
     /**
-     * Writes the changes since the last call so that they survive a process crash. Does not wait for a flush. If the
-     * write fails, or the journal has reached 64 MiB because the table is rarely written, changes are not durable until
-     * the next {@link #persist}.
+     * Appends the changes since the last call to the log, so that they survive a process crash. Does not wait for a flush. If the
+     * log refuses them, the next call tries again.
      */
     public void note() {
         if (!unlogged.isEmpty() || log.hasUnloggedHistory()) {

@@ -88,7 +88,7 @@ final class TopicState implements StateComponent {
         return TableChange.encode(0, deleted, deltaOf(changed).encode());
     }
 
-    /** The record that sets members which {@link TopicConfig} lacks. Builds before 1.4 skip the members. */
+    /** The record that sets members which {@link TopicConfig} lacks.  */
     static byte[] record(TopicConfig topic, Map<String, String> members) {
         TopicTable delta = new TopicTable(
                 DataVersion.NONE,
@@ -161,21 +161,10 @@ final class TopicState implements StateComponent {
 
     /** Changes the file, and then the table. */
     void writeThrough(Map<String, TopicConfig> changed, List<String> deleted) throws IOException {
-        writeThrough(deltaOf(changed), deleted);
-    }
-
-    private void writeThrough(TopicTable delta, List<String> deleted) throws IOException {
+        TopicTable delta = deltaOf(changed);
         synchronized (fileLock) {
             write(current.with(delta, deleted, clock.wallMillis()));
             change(delta, deleted);
-        }
-    }
-
-    /** The same for a record, if the table has no log. */
-    void writeThrough(byte[] record) throws IOException {
-        TableChange change = read(ByteBuffer.wrap(record));
-        if (byName.keySet().containsAll(change.names())) {
-            writeThrough(TopicTable.decode(change.document()), change.names());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.pharos.broker.state.topic;
 
+import io.pharos.broker.core.statelog.ChangeLog;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.core.feature.ExtensionPoint;
@@ -38,8 +39,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics of the broker. A change is durable before its method returns. In a broker it is a commit log record and
- * the file is a snapshot; otherwise the file is written. Thread-safe.
+ * The topics of the broker. A change is durable before its method returns. It is a commit log record, and the file is a
+ * snapshot. Thread-safe.
  *
  * <p>The file is Apache RocketMQ's {@code topics.json}. Each kind of broker reads the other's file, and fields that
  * only a newer broker understands are preserved.
@@ -69,7 +70,7 @@ public final class Topics {
     private final Set<String> awaitedDeletions = ConcurrentHashMap.newKeySet();
     private volatile boolean autoCreate;
     private volatile boolean protectsClientTopics = true;
-    private final TableLog log;
+    private final ChangeLog log;
     private final TopicState state;
 
     private Topics(
@@ -77,13 +78,13 @@ public final class Topics {
             TableFile file,
             Clock clock,
             TableQuota quota,
-            Function<TopicState, TableLog> logs,
+            StateLog stateLog,
             ObjLongConsumer<String> deleted) {
         this.quota = quota;
         this.settings = settings;
         this.autoCreate = settings.autoCreate();
         state = new TopicState(file, clock, this::addSystemTopics, this::changed, deleted);
-        log = logs.apply(state);
+        log = stateLog.changesOf(state);
         quota.countBy(() -> state.table().topics().size(), state::weight);
         this.clock = clock;
     }
@@ -98,26 +99,11 @@ public final class Topics {
             @Nullable TopicConfig before, @Nullable TopicConfig after) implements TopicCheck.Change {}
 
     /**
-     * Loads the table and adds the system topics.
-     *
-     * @throws IOException if files exist but none is readable, so that topics are never lost silently
-     */
-    public static Topics open(Path path, TopicSettings settings, FileOps files, Clock clock) throws IOException {
-        return load(
-                path,
-                settings,
-                files,
-                clock,
-                TableQuota.UNLIMITED,
-                state -> state::writeThrough,
-                (topic, offset) -> {});
-    }
-
-    /**
-     * Loads the table with a limit on its growth. Not part of the public API.
+     * Loads the table and adds the system topics. Not part of the public API.
      *
      * @param log stores the changes
      * @param deleted is called with the name and the record's offset when a deletion is applied
+     * @throws IOException if files exist but none is readable, so that topics are never lost silently
      */
     public static Topics open(
             Path path,
@@ -128,21 +114,9 @@ public final class Topics {
             StateLog log,
             ObjLongConsumer<String> deleted)
             throws IOException {
-        return load(path, settings, files, clock, quota, log::changesOf, deleted);
-    }
-
-    private static Topics load(
-            Path path,
-            TopicSettings settings,
-            FileOps files,
-            Clock clock,
-            TableQuota quota,
-            Function<TopicState, TableLog> logs,
-            ObjLongConsumer<String> deleted)
-            throws IOException {
         TableFile file = new TableFile(path, TopicTable::decode, files);
         Optional<byte[]> content = file.load("to start without topics");
-        Topics topics = new Topics(settings, file, clock, quota, logs, deleted);
+        Topics topics = new Topics(settings, file, clock, quota, log, deleted);
         if (content.isPresent()) {
             topics.state.load(TopicTable.decode(ByteBuffer.wrap(content.get())));
         }
@@ -446,17 +420,6 @@ public final class Topics {
             byte[] record = TopicState.record(topic, before.plus(added).toMembers());
             store("topic[" + name + "]", Map.of(), () -> log.commit(record));
         }
-    }
-
-    /**
-     * Adds a check of all changes by {@link #putAll}, which throws to refuse them.
-     *
-     * @deprecated pass the check to {@link #putAll(List, Consumer)}
-     */
-    @Deprecated
-    public void checkChangesBy(Consumer<List<Change>> check) {
-        checks.add((TopicCheck)
-                changes -> check.accept(changes.stream().map(Change.class::cast).toList()));
     }
 
     /** The points at which features add checks, attributes and defaults. Not part of the public API. */

@@ -1,5 +1,8 @@
 package io.pharos.broker.consume.pull;
 
+import io.pharos.broker.client.session.FakeConnection;
+import io.pharos.protocol.broker.PullMessage;
+import io.pharos.broker.state.position.QueueCaller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
@@ -44,7 +47,10 @@ class PulledOffsetsTest {
         PulledOffsets pulls = new PulledOffsets(offsets, broker.clients, stuck, logLimiter, broker.groups::contains);
 
         for (String group : new String[] {"made-up", "there"}) {
-            pulls.commit(group, "T", 0, 7);
+            FakeConnection connection = new FakeConnection(1, broker.clock);
+            pulls.decide(
+                    new PullMessage(false, group, "T", 0, 7, 32, PullMessage.COMMIT, 7, 0, null, 0, "TAG", null),
+                    new QueueCaller(QueueCaller.Kind.PUSH, connection, "c", null, group, "T", 0));
             pulls.pulled(group, "T", 0, 7, 9, 1);
         }
 

@@ -1,5 +1,8 @@
 package io.pharos.broker.replication.stream;
 
+import org.junit.jupiter.api.AutoClose;
+import io.pharos.broker.core.table.TableQuota;
+import io.pharos.broker.MasterLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
@@ -20,6 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ApacheTableSyncTest {
+    @AutoClose
+    private MasterLog log;
+
     private static TopicConfig topic(int queues) {
         return new TopicConfig("T", queues, queues, 6, 0, false, "SINGLE_TAG", Map.of());
     }
@@ -28,8 +34,13 @@ class ApacheTableSyncTest {
     void unchangedTablesOfTheMasterReplaceLocalChanges(@TempDir Path directory) throws IOException {
         ManualClock clock = new ManualClock();
         TopicSettings settings = new TopicSettings("c", "b", false, 8, true, true, "", 18);
-        Topics topics = Topics.open(directory.resolve("topics.json"), settings, FileOps.system(), clock);
-        Groups groups = Groups.open(directory.resolve("groups.json"), false, FileOps.system(), clock);
+        record Opened(Topics topics, Groups groups) {}
+        log = new MasterLog(directory.resolve("log"), clock);
+        Opened opened = log.start(() -> new Opened(
+                log.openTopics(directory.resolve("topics.json"), settings, FileOps.system(), TableQuota.UNLIMITED),
+                log.openGroups(directory.resolve("groups.json"), false, FileOps.system())));
+        Topics topics = opened.topics;
+        Groups groups = opened.groups;
         TopicTable masterTopics =
                 new TopicTable(DataVersion.NONE, new TreeMap<>(Map.of("T", topic(8))), new TreeMap<>());
         GroupTable masterGroups = new GroupTable(DataVersion.NONE, Map.of("g", GroupConfig.of("g")), Map.of());

@@ -1,5 +1,6 @@
 package io.pharos.broker.send.delay;
 
+import io.pharos.base.FileOps;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -219,7 +220,7 @@ class DelayedMessagesTest {
         Files.createDirectories(file.getParent());
         Files.createFile(file);
         for (int start = 0; start < 2; start++) {
-            assertThatThrownBy(() -> DelayedMessages.open(store, LEVELS, file, this::queuesOf, clock, scheduler))
+            assertThatThrownBy(() -> DelayProgress.open(file, FileOps.system(), clock))
                     .isInstanceOf(IOException.class)
                     .hasMessageContainingAll(file.toString(), "delivered once more");
         }

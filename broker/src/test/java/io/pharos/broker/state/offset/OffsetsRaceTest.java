@@ -161,11 +161,11 @@ class OffsetsRaceTest {
             assertThat(offsets.of("G", "T")).isEqualTo(Map.of(0, 5L, 1, 6L));
             assertThat(offsets.findReset("G", "T", 0)).hasValue(5);
             offsets.followReset("G", "T", 0);
-            offsets.seek("G", "T", 0, 900_000);
+            offsets.pulled("G", "T", 0, 0, 900_000);
             assertThat(offsets.find("G", "T", 1)).hasValue(6);
             assertThat(offsets.findReset("G", "T", 1)).hasValue(6);
             offsets.followReset("G", "T", 1);
-            offsets.seek("G", "T", 1, 900_000);
+            offsets.pulled("G", "T", 1, 0, 900_000);
         }
         done.set(true);
         for (Future<?> committer : committers) {

@@ -1,5 +1,9 @@
 package io.pharos.broker.state.offset;
 
+import io.pharos.broker.client.session.FakeConnection;
+import io.pharos.broker.state.position.SubscriptionTime;
+import io.pharos.broker.state.position.PositionRules;
+import io.pharos.broker.state.position.QueueCaller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,6 +65,12 @@ class OffsetsTest {
         offsets.maintain();
         offsets.note();
         log.snapshot();
+    }
+
+    /** Pulls as a consumer that chooses its offsets. */
+    private void seek(long offset) {
+        QueueCaller caller = new QueueCaller(QueueCaller.Kind.LITE_PULL, new FakeConnection(1, clock), "c", null, "G", "T", 0);
+        var unused = offsets.positions().pull(caller, offset, false, PositionRules.Buffer.UNKNOWN, SubscriptionTime.UNKNOWN);
     }
 
     @Test
@@ -176,26 +186,6 @@ class OffsetsTest {
         assertThat(again.of("G", "U")).isEqualTo(Map.of(0, 50L));
         snapshot();
         assertThat(open().find("G", "T", 0)).hasValue(90);
-    }
-
-    @Test
-    void resumeResetsAGroupWhoseConsumerHasReadLostMessages() throws Exception {
-        offsets.commit("G", "T", 0, 60);
-        snapshot();
-        queues.queue("T", 0, 10, 90).restart();
-        Offsets again = open();
-        queues.queue("T", 0, 10, 200);
-        again.resume("G", "T", 0, 90);
-        assertThat(again.findReset("G", "T", 0))
-                .as("nothing was lost up to there")
-                .isEmpty();
-
-        again.resume("G", "T", 0, 100);
-        assertThat(again.findReset("G", "T", 0)).hasValue(60);
-        again.followReset("G", "T", 0);
-        again.pulled("G", "T", 0, 60, 124);
-        again.resume("G", "T", 0, 124);
-        assertThat(again.findReset("G", "T", 0)).as("it was given those before").isEmpty();
     }
 
     @Test
@@ -329,17 +319,17 @@ class OffsetsTest {
     void consumerThatSeeksMaySkipWhatAResetWouldRedeliver() {
         offsets.commit("G", "T", 0, 80);
         offsets.reset("G", "T", 0, 30);
-        offsets.seek("G", "T", 0, 100);
+        seek(100);
         assertThat(offsets.commit("G", "T", 0, 100))
                 .as("the consumer has not followed the reset")
                 .isEqualTo(Commit.RESET_PENDING);
         offsets.followReset("G", "T", 0);
         offsets.pulled("G", "T", 0, 30, 40);
-        offsets.seek("G", "T", 0, 40);
+        seek(40);
         assertThat(offsets.commit("G", "T", 0, 80))
                 .as("messages received before the reset")
                 .isEqualTo(Commit.RESET_PENDING);
-        offsets.seek("G", "T", 0, 100);
+        seek(100);
         assertThat(offsets.commit("G", "T", 0, 100)).isEqualTo(Commit.TAKEN);
     }
 
