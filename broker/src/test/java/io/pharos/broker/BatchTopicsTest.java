@@ -18,8 +18,6 @@ import io.pharos.protocol.internal.quota.Limit;
 import io.pharos.protocol.internal.quota.Quota;
 import io.pharos.protocol.internal.quota.QuotaSubject;
 import io.pharos.protocol.internal.quota.SetQuota;
-import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageRecord;
 import io.pharos.protocol.message.Records;

@@ -2,6 +2,8 @@ package io.pharos.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.base.Clock;
+import io.pharos.broker.client.filter.SqlFilters;
 import io.pharos.broker.client.session.ClientHandlers;
 import io.pharos.broker.client.session.ClientsFeature;
 import io.pharos.broker.client.session.FakeConnection;
@@ -157,10 +159,11 @@ class ClientsFeatureTest {
                                 files.groups(),
                                 files.topics(),
                                 Runnable::run,
-                                () -> CompletableFuture.completedFuture(null)),
+                                () -> CompletableFuture.completedFuture(null),
+                                () -> true),
                         setup.stuck(),
                         connection -> false)
-                .enter(table, Runnable::run);
+                .enter(table, Runnable::run, new SqlFilters(Runnable::run, Clock.system()), Clock.system());
         GetConsumerConnectionList request = new GetConsumerConnectionList("g");
         Reply reply = new RequestDispatcher(
                         table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20))

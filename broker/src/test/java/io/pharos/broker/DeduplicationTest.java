@@ -17,8 +17,6 @@ import io.pharos.protocol.extension.Deduplication;
 import io.pharos.protocol.extension.GetDedupWindow;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.internal.message.BodyCodec;
-import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.MessageProperties;
 import io.pharos.protocol.message.SysFlag;
@@ -452,5 +450,4 @@ class DeduplicationTest {
         assertThat(rig.send("a")).isEqualTo(first);
         assertThat(rig.bodies(TOPIC)).containsExactly("a");
     }
-
 }

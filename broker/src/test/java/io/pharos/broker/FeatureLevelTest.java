@@ -1,12 +1,10 @@
 package io.pharos.broker;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
-import java.util.stream.Stream;
-import java.io.IOException;
 import static io.pharos.broker.DeferredRig.GROUP;
 import static io.pharos.broker.DeferredRig.TOPIC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.broker.core.message.TransactionFormat;
@@ -16,17 +14,18 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.OpenReplication;
 import io.pharos.protocol.message.MessageId;
 import io.pharos.protocol.message.SysFlag;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,12 +96,14 @@ class FeatureLevelTest {
 
         assertThat(changeSetting().code()).isZero();
         assertThat(level()).isEqualTo(2);
-        assertThat(rig.ask(BatchTopicsTest.topic("Codes", "message.ttl=1m")).code()).isZero();
+        assertThat(rig.ask(BatchTopicsTest.topic("Codes", "message.ttl=1m")).code())
+                .isZero();
         assertThat(level()).isEqualTo(8);
     }
 
     private List<Path> slaveFiles() throws IOException {
-        try (Stream<Path> files = Files.find(folder, 4, (file, attributes) -> file.getParent().endsWith("slaves"))) {
+        try (Stream<Path> files =
+                Files.find(folder, 4, (file, attributes) -> file.getParent().endsWith("slaves"))) {
             return files.toList();
         }
     }
@@ -119,7 +120,9 @@ class FeatureLevelTest {
     @ParameterizedTest
     @CsvSource({"queue.type=BatchCQ,3", "dedup.window=10m,2", "keep.groups=g keep.max.age=30d,8"})
     void attributeOfATopicRaisesTheLevel(String attributes, int level) throws Exception {
-        assertThat(rig.ask(BatchTopicsTest.topic("Orders", attributes.split(" ", -1))).code()).isZero();
+        assertThat(rig.ask(BatchTopicsTest.topic("Orders", attributes.split(" ", -1)))
+                        .code())
+                .isZero();
         assertThat(level()).isEqualTo(level);
     }
 

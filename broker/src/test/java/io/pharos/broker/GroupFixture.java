@@ -8,6 +8,7 @@ import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.client.session.Leaving;
 import io.pharos.broker.client.session.Member;
 import io.pharos.broker.client.session.QueueLocks;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.broker.core.table.TableQuota;
 import io.pharos.broker.state.group.Groups;
 import io.pharos.broker.state.topic.TopicSettings;
@@ -36,8 +37,11 @@ public final class GroupFixture implements AutoCloseable {
     public final ManualClock clock = new ManualClock();
     public final Groups groups;
     public final Topics topics;
-    public final QueueLocks locks =
-            new QueueLocks(clock, topic -> new TopicConfig(topic, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()));
+    public final QueueLocks locks = new QueueLocks(
+            clock,
+            topic -> new TopicConfig(topic, 1, 1, 6, 0, false, "SINGLE_TAG", Map.of()),
+            false,
+            MemoryAccount.unlimited());
     public final Clients clients;
     private final MasterLog log;
 

@@ -1,9 +1,7 @@
 package io.pharos.broker;
 
-import io.pharos.broker.core.queue.LocalQueues;
-import io.pharos.broker.core.queue.LongPolls;
-import io.pharos.broker.client.filter.SqlFilters;
 import io.pharos.base.FileOps;
+import io.pharos.broker.client.filter.SqlFilters;
 import io.pharos.broker.client.filter.TagSelection;
 import io.pharos.broker.client.session.ClientSettings;
 import io.pharos.broker.client.session.Clients;
@@ -21,11 +19,21 @@ import io.pharos.broker.consume.pull.PullRules;
 import io.pharos.broker.consume.pull.PullSettings;
 import io.pharos.broker.consume.pull.PulledOffsets;
 import io.pharos.broker.consume.pull.Pulling;
+import io.pharos.broker.core.memory.MemoryAccount;
+import io.pharos.broker.core.memory.MemoryBudget;
+import io.pharos.broker.core.message.SendStages;
+import io.pharos.broker.core.queue.LocalQueues;
+import io.pharos.broker.core.queue.LongPolls;
 import io.pharos.broker.core.table.TableQuota;
+import io.pharos.broker.send.delay.DelayStage;
 import io.pharos.broker.send.delay.WaitingRoom;
+import io.pharos.broker.send.priority.PriorityStage;
+import io.pharos.broker.send.producer.AbsentFeatures;
+import io.pharos.broker.send.producer.InflatedSends;
 import io.pharos.broker.send.producer.ReplyHandlers;
 import io.pharos.broker.send.producer.Retrying;
 import io.pharos.broker.send.producer.SendHandlers;
+import io.pharos.broker.send.producer.SendPath;
 import io.pharos.broker.send.producer.SendSettings;
 import io.pharos.broker.send.producer.Sending;
 import io.pharos.broker.send.producer.Writability;
@@ -155,16 +163,21 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
                     }
                 });
         SendSettings sends = new SendSettings("cluster", "region", true, HOST, new WaitingRoom(DelayLevels.DEFAULT));
-        Writability writability = new Writability("b", () -> permission);
+        Writability writability = new Writability("b", () -> permission, topic -> false);
         HostShares newTopics = new HostShares("topics", MAX_TOPICS, "mqadmin");
         Retrying retrying = new Retrying(store, topics, this, writability, sends, this, newTopics);
+        SendStages stages = new SendStages(store::appendAll);
+        stages.add(new PriorityStage());
+        stages.add(new AbsentFeatures());
+        stages.add(new DelayStage(sends::waiting));
         Sending sending = new Sending(
                 store,
                 topics,
                 writability,
                 retrying,
                 sends,
-                new Sending.Surroundings(clock, () -> maxMessageBytes, this, newTopics));
+                new Sending.Surroundings(clock, () -> maxMessageBytes, this, newTopics),
+                new SendPath(new InflatedSends(1L << 30, 16 << 20), stages, topic -> {}));
         Path offsetDirectory = Path.of(folder.toString(), "offsets");
         offsetLog = new MasterLog(offsetDirectory, clock);
         offsets = offsetLog.start(() -> offsetLog.openOffsets(
@@ -175,7 +188,7 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
                 scheduler,
                 Runnable::run,
                 new GroupFixture.NoOpEvents(),
-                new QueueLocks(clock, topics::find, false),
+                new QueueLocks(clock, topics::find, false, MemoryAccount.unlimited()),
                 group -> true);
         pulling = new Pulling(
                 store,
@@ -183,7 +196,10 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
                 progress(),
                 settings,
                 clock,
-                this, task -> disk.execute(task), new SqlFilters(task -> disk.execute(task), clock), new LongPolls(new LocalQueues(store), clock));
+                this,
+                task -> disk.execute(task),
+                new SqlFilters(task -> disk.execute(task), clock),
+                new LongPolls(new LocalQueues(store), MemoryBudget.unlimited(), clock));
         woken[0] = pulling;
         pulling.start(scheduler);
         RequestTable.Builder table = RequestTable.builder();
@@ -191,7 +207,12 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
             creations.incrementAndGet();
             creating.execute(task);
         };
-        new SendHandlers(sending, retrying).enter(table, counted, task -> disk.execute(task));
+        new SendHandlers(sending, retrying)
+                .enter(
+                        table,
+                        counted,
+                        task -> disk.execute(task),
+                        new LogLimiter(clock, "sends", Duration.ofSeconds(10), 20));
         new ReplyHandlers(sending, requesters::get, clock).enter(table, counted);
         new PullHandlers(pulling).enter(table);
         dispatcher =
@@ -205,23 +226,26 @@ public final class MessagingFixture implements AutoCloseable, PullGroups, RetryG
                 1_000,
                 Duration.ZERO,
                 new StuckQueues.Rules(topics::writeQueues, (group, topic) -> null),
-                clock);
+                clock,
+                MemoryAccount.unlimited());
         PullProgress real = new PulledOffsets(
                 offsets,
                 clients,
                 stuck,
                 new LogLimiter(clock, "commits", Duration.ofSeconds(10), 20),
                 group -> groupExists());
-        return (PullProgress) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {PullProgress.class}, (proxy, method, arguments) -> {
-            if (method.getName().equals("refused")) {
-                heard.add("refused %s %s %s %s".formatted(arguments[0], arguments[1], arguments[2], arguments[4]));
-            }
-            try {
-                return method.invoke(real, arguments);
-            } catch (InvocationTargetException thrown) {
-                throw thrown.getCause();
-            }
-        });
+        return (PullProgress) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {PullProgress.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("refused")) {
+                        heard.add("refused %s %s %s %s"
+                                .formatted(arguments[0], arguments[1], arguments[2], arguments[4]));
+                    }
+                    try {
+                        return method.invoke(real, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                });
     }
 
     /** Sends a request over the default connection and expects an immediate response. */

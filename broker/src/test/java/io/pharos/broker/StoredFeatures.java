@@ -16,6 +16,7 @@ import io.pharos.broker.state.access.KnownGroups;
 import io.pharos.broker.state.group.Groups;
 import io.pharos.broker.state.group.GroupsFeature;
 import io.pharos.broker.state.offset.Directory;
+import io.pharos.broker.state.offset.LagFacts;
 import io.pharos.broker.state.offset.Offsets;
 import io.pharos.broker.state.offset.OffsetsFeature;
 import io.pharos.broker.state.offset.Reports;
@@ -125,7 +126,7 @@ final class StoredFeatures {
                 return Set.of();
             }
         };
-        Reports reports = new Reports(offsets(), offsets.queues(), names, null, null, clock);
+        Reports reports = new Reports(offsets(), offsets.queues(), names, null, null, clock, new LagFacts() {});
         offsets.showLag(metrics, reports.lag(), clock);
     }
 

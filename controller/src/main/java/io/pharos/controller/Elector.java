@@ -1,6 +1,5 @@
 package io.pharos.controller;
 
-import io.pharos.protocol.internal.replication.Build;
 import io.pharos.base.Clock;
 import io.pharos.controller.Contacts.Contact;
 import io.pharos.protocol.frame.Quoted;
@@ -13,6 +12,7 @@ import io.pharos.protocol.internal.controller.GroupReplica;
 import io.pharos.protocol.internal.controller.RemoveReplicas;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.internal.mirror.PromoteRegion;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.route.Names;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,14 +50,6 @@ public final class Elector {
      * @param refusesConnections finds out whether nothing listens at an address; never fails
      */
     public Elector(
-            GroupStore store,
-            Executor loop,
-            Clock clock,
-            Function<String, CompletableFuture<Boolean>> refusesConnections) {
-        this(store, GroupHistory.NONE, loop, clock, refusesConnections);
-    }
-
-    Elector(
             GroupStore store,
             GroupHistory history,
             Executor loop,

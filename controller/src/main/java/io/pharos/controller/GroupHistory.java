@@ -4,10 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What the controllers remember of broker groups beyond their Raft state. */
 @FunctionalInterface
-interface GroupHistory {
-    /** Remembers nothing. */
-    GroupHistory NONE = group -> CompletableFuture.completedFuture(false);
-
+public interface GroupHistory {
     /** Whether a group of this name has had a master and was never removed. Never fails. */
     CompletableFuture<Boolean> existed(String group);
 }

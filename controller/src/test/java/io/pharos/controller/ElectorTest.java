@@ -21,6 +21,7 @@ class ElectorTest {
         OneGroup store = new OneGroup(group(1, sure(1), sure(2), outside(3), outside(4)));
         Elector elector = new Elector(
                 store,
+                group -> CompletableFuture.completedFuture(false),
                 Runnable::run,
                 new ManualClock(),
                 address -> CompletableFuture.completedFuture(address.equals("host:3")));
@@ -38,6 +39,7 @@ class ElectorTest {
         OneGroup store = new OneGroup(group(1, sure(1), sure(2), outside(3)));
         Elector elector = new Elector(
                 store,
+                group -> CompletableFuture.completedFuture(false),
                 Runnable::run,
                 new ManualClock(),
                 address -> CompletableFuture.completedFuture(address.equals("host:3")));

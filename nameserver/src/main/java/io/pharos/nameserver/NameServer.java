@@ -1,7 +1,5 @@
 package io.pharos.nameserver;
 
-import io.pharos.server.peer.RemotingPeers;
-import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.FileOps;
@@ -22,6 +20,7 @@ import io.pharos.nameserver.kv.PublishedSlots;
 import io.pharos.nameserver.network.AddressAliases;
 import io.pharos.nameserver.network.NetworkSettings;
 import io.pharos.nameserver.peer.PeerNameServers;
+import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.nameserver.route.MinBrokerIdChange;
 import io.pharos.nameserver.route.RouteEffects;
 import io.pharos.nameserver.route.RouteMemory;
@@ -48,6 +47,7 @@ import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.ServerKeys;
 import io.pharos.server.http.HttpEndpoint;
 import io.pharos.server.peer.OperatorCheck;
+import io.pharos.server.peer.RemotingPeers;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -396,14 +396,17 @@ public final class NameServer implements AutoCloseable {
         return Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX);
     }
 
-    private HandlerParts internals(NameServerAccess access, OperatorCheck operators, AddressAliases aliases, Clock clock) {
+    private HandlerParts internals(
+            NameServerAccess access, OperatorCheck operators, AddressAliases aliases, Clock clock) {
         PublishedSlots slots = new PublishedSlots(kv, clock);
         Scheduler.Cancellation unused = snapshotLoop.every(Duration.ofMinutes(1), slots::expire);
         return new HandlerParts(
                 new SelfReport(this::lacksQuorum, this::failingJobs, this::certificateFields),
                 operators,
                 roster.membership(),
-                aliases, slots, new BrokerBuilds(new RemotingPeers(client, access.peerCredential())));
+                aliases,
+                slots,
+                new BrokerBuilds(new RemotingPeers(client, access.peerCredential())));
     }
 
     private RouteSettings routeSettings(LiveSettings live) {

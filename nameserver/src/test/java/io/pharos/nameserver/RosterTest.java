@@ -1,7 +1,5 @@
 package io.pharos.nameserver;
 
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.internal.replication.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,9 +9,11 @@ import io.pharos.nameserver.roster.DuplicateBrokers;
 import io.pharos.nameserver.roster.RosterState;
 import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.nameserver.route.BrokerIdentity;
+import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;
@@ -154,7 +154,8 @@ public class RosterTest {
     private static Request withStore(String store) {
         byte[] body = RegistrationCodec.encodePlain(
                 new Registration(new DataVersion(0, store.hashCode(), 1), Map.of(), Map.of(), null), 0);
-        return Networks.withFields( new RegisterBroker("a", "a:1", "c", "", 0, null, null, false, 0, null, ByteBuffer.wrap(body)),
+        return Networks.withFields(
+                new RegisterBroker("a", "a:1", "c", "", 0, null, null, false, 0, null, ByteBuffer.wrap(body)),
                 Build.CURRENT.addTo(ExtFields.of(StoreId.FIELD, store.repeat(16))));
     }
 

@@ -1,6 +1,5 @@
 package io.pharos.nameserver;
 
-import io.pharos.protocol.internal.replication.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.nameserver.roster.Applicant;
@@ -13,6 +12,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.ChangeBrokerRoster;
 import io.pharos.protocol.internal.roster.GetBrokerRoster;

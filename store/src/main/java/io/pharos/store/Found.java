@@ -22,8 +22,6 @@ public final class Found {
     private int bytes;
     private int bufferedBytes;
     private int messages;
-    private long lastPhysical;
-
     /** The log offset at which the last buffer ends; negative if it is no view of the log. */
     private long lastEnd = -1;
 
@@ -78,11 +76,6 @@ public final class Found {
         return messages;
     }
 
-    /** The commit log offset of the last message. */
-    public long lastPhysical() {
-        return lastPhysical;
-    }
-
     /** Releases the retained segments. */
     public void release() {
         retained.forEach(Segment::release);
@@ -101,7 +94,6 @@ public final class Found {
         changed.bytes = bytes;
         changed.bufferedBytes = bufferedBytes;
         changed.messages = messages;
-        changed.lastPhysical = lastPhysical;
         return changed;
     }
 
@@ -126,7 +118,6 @@ public final class Found {
         } else {
             addFromLog(segment, record.physicalOffset(), record.size());
         }
-        lastPhysical = record.physicalOffset() + count - 1;
         bytes += unpackedBytes;
         bufferedBytes += record.size();
         messages += count;
@@ -161,11 +152,10 @@ public final class Found {
     }
 
     /** Adds members of a batch as ordinary records. */
-    void addUnpacked(ByteBuffer records, int count, long lastMember, Runnable released) {
+    void addUnpacked(ByteBuffer records, int count, Runnable released) {
         buffers.add(records);
         onRelease.add(released);
         lastEnd = -1;
-        lastPhysical = lastMember;
         bytes += records.remaining();
         bufferedBytes += records.remaining();
         messages += count;

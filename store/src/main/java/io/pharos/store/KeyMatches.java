@@ -14,11 +14,6 @@ import java.util.List;
  */
 public record KeyMatches(
         List<MessageRecord> messages, long indexedMillis, long indexedOffset, long unsearchedToMillis) {
-    /** The result of a complete search. */
-    public KeyMatches(List<MessageRecord> messages, long indexedMillis, long indexedOffset) {
-        this(messages, indexedMillis, indexedOffset, -1);
-    }
-
     public boolean isComplete() {
         return unsearchedToMillis < 0;
     }

@@ -157,12 +157,12 @@ public final class MessageStore implements AutoCloseable {
         return replica;
     }
 
-    /** What tiered storage needs. Not part of the public API. */
+    /** What tiered storage needs. */
     public LocalTier localTier() {
         return new StoreTiering(log, queues, reader, retention);
     }
 
-    /** What decides the age of messages. Not part of the public API. */
+    /** What decides the age of messages. */
     public Expiry expiry() {
         return new StoreExpiry(queues, reader, retention);
     }
@@ -200,14 +200,13 @@ public final class MessageStore implements AutoCloseable {
         return appendBatch(messages, null, wait);
     }
 
-    /** As the other {@code appendBatch}. A batch topic keeps the producer's compression. Not part of the public API. */
+    /** As the other {@code appendBatch}. A batch topic keeps the producer's compression. */
     public CompletableFuture<Appended> appendBatch(List<Message> messages, @Nullable SentBatch sent, boolean wait) {
         return writer.append(encoding().batch(messages, sent), wait);
     }
 
     /**
-     * As {@link #appendBatch}, for a {@link PlainBatch}. Stores nothing and returns null for any other. Not part of the
-     * public API.
+     * As {@link #appendBatch}, for a {@link PlainBatch}. Stores nothing and returns null for any other.
      */
     public @Nullable CompletableFuture<Appended> appendIfPlain(Message batch, List<String> specialNames, boolean wait) {
         return appendIfPlain(batch, null, specialNames, wait);
@@ -227,7 +226,7 @@ public final class MessageStore implements AutoCloseable {
     }
 
     /**
-     * Stores the messages of batch topics as such from now on. Not part of the public API.
+     * Stores the messages of batch topics as such from now on.
      *
      * @param heapBytes for unpacked batches
      */
@@ -236,7 +235,7 @@ public final class MessageStore implements AutoCloseable {
         reader.batches().limitTo(heapBytes);
     }
 
-    /** The heap that unpacked batches use now. Not part of the public API. */
+    /** The heap that unpacked batches use now. */
     public long unpackedBatchBytes() {
         return reader.batches().usedBytes();
     }
@@ -246,21 +245,21 @@ public final class MessageStore implements AutoCloseable {
         return writer.append(encoding().singles(List.of(message)), true, Exemption.DISK_USAGE);
     }
 
-    /** As {@link #appendState}, while a master's log is fenced, so that no other record can follow. Not part of the public API. */
+    /** As {@link #appendState}, while a master's log is fenced, so that no other record can follow. */
     public CompletableFuture<Appended> appendLastState(Message message) {
         return writer.append(encoding().singles(List.of(message)), true, Exemption.DISK_USAGE_AND_FENCE);
     }
 
     /**
      * Stores a copy of a message that a consumer could not get past otherwise, such as a dead letter. As {@link #append}, but
-     * accepted on a full disk while the reserve can spare it. Not part of the public API.
+     * accepted on a full disk while the reserve can spare it.
      */
     public CompletableFuture<Appended> appendCopy(Message message, boolean wait) {
         PendingRecords copy = encoding().singles(List.of(message));
         return writer.append(copy, wait, reserve().canSpare(copy.size(0)) ? Exemption.DISK_USAGE : Exemption.NONE);
     }
 
-    /** The disk space that is kept for consumers. Not part of the public API. */
+    /** The disk space that is kept for consumers. */
     public DiskReserve reserve() {
         return log.reserve();
     }
@@ -329,7 +328,7 @@ public final class MessageStore implements AutoCloseable {
         return queues.isUnopened(topic, queueId) || queues.inUse(topic, queueId) != null;
     }
 
-    /** Exceeds the id of every queue of a topic. Queues that never had a message leave gaps. Not part of the public API. */
+    /** Exceeds the id of every queue of a topic. Queues that never had a message leave gaps. */
     public int queueIdLimit(String topic) {
         return queues.idLimit(topic);
     }
@@ -398,7 +397,7 @@ public final class MessageStore implements AutoCloseable {
         return search.in(opened.keys(), batchPolicy.isBatched(query.topic()));
     }
 
-    /** One line for each background job whose last run has failed, with the cause. Not part of the public API. */
+    /** One line for each background job whose last run has failed, with the cause. */
     public List<String> failingJobs() {
         return lifecycle.failingJobs();
     }
@@ -458,7 +457,7 @@ public final class MessageStore implements AutoCloseable {
         retention.change(settings);
     }
 
-    /** Applies the retention of single topics from now on. Not part of the public API. */
+    /** Applies the retention of single topics from now on. */
     public void expireBy(TopicExpiry topics) {
         reader.expireBy(topics);
         retention.expireBy(topics);
@@ -496,7 +495,7 @@ public final class MessageStore implements AutoCloseable {
         return queue == null ? List.of() : reader.entries(queue, from, maxEntries);
     }
 
-    /** Measures the newest records of a queue that are on the local disk. Not part of the public API. */
+    /** Measures the newest records of a queue that are on the local disk. */
     public QueueSample sample(String topic, int queueId, int maxMessages) throws IOException {
         ConsumeQueue queue = queues.find(topic, queueId);
         queues.trim();

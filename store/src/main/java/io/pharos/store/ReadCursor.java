@@ -199,8 +199,7 @@ final class ReadCursor {
         if (count > 0) {
             ByteBuffer records = ByteBuffer.allocate(bytes);
             selected.stream().forEach(member -> members.putRecord(member, records));
-            long lastMember = members.shared().physicalOffset() + selected.length() - 1;
-            found.addUnpacked(records.flip(), count, lastMember, batches.lend(bytes));
+            found.addUnpacked(records.flip(), count, batches.lend(bytes));
         }
     }
 

@@ -229,7 +229,8 @@ class KeyIndexTest {
 
     @Test
     void messagesAreIndexedOnceTheIndexIsEnabled() throws IOException {
-        IndexRig rig = new IndexRig(directory, IndexRig.SMALL.disabled());
+        IndexRig rig = new IndexRig(
+                directory, new KeyIndexSettings(false, IndexRig.SMALL.hashSlots(), IndexRig.SMALL.fileEntries()));
         long first = rig.append("T", "U", "K", "tag");
         assertThat(rig.find(KeyQuery.of("T", "K", 10))).isEmpty();
         assertThat(rig.files()).isEmpty();

@@ -52,8 +52,6 @@ public final class ReplicationKeys {
             true,
             Use.LIVE,
             "A slave of a busy group under a controller runs a master's code once on a scratch store.");
-    public static final ConfigKey<Boolean> START_WARM_UP =
-            flag("startWarmUpEnable", true, Use.NONE, "A broker does not warm up at its start.");
     public static final ConfigKey<String> HA_ALLOW = text(
             "haAllow",
             "",
@@ -142,7 +140,6 @@ public final class ReplicationKeys {
             HA_LISTEN_PORT,
             HA_MASTER_ADDRESS,
             WARM_UP,
-            START_WARM_UP,
             HA_ALLOW,
             MAX_GAP,
             HA_TIMEOUT,

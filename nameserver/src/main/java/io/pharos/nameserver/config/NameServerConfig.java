@@ -39,11 +39,6 @@ public final class NameServerConfig extends Settings {
         return LiveSettings.of(settings);
     }
 
-    /** The initial values of the settings that can change at run time. */
-    public LiveSettings live() {
-        return LiveSettings.of(this);
-    }
-
     /** The addresses of peer name servers, {@code host:port}, without duplicates and in the configured order. */
     public List<String> peers() {
         return list(NameServerKeys.PEERS);

@@ -1,8 +1,8 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.nameserver.kv.PublishedSlots;
 import io.pharos.nameserver.network.AddressAliases;
+import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.nameserver.roster.RosterService;
 import io.pharos.server.peer.OperatorCheck;
 
@@ -12,4 +12,5 @@ public record HandlerParts(
         OperatorCheck operators,
         RosterService membership,
         AddressAliases aliases,
-        PublishedSlots slots, BrokerBuilds builds) {}
+        PublishedSlots slots,
+        BrokerBuilds builds) {}

@@ -2,17 +2,12 @@ package io.pharos.nameserver.handler;
 
 import static io.pharos.remoting.Handler.answering;
 
-import io.pharos.base.Clock;
 import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.kv.KvStore;
-import io.pharos.nameserver.kv.PublishedSlots;
-import io.pharos.nameserver.network.AddressAliases;
-import io.pharos.nameserver.network.NetworkSettings;
 import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.nameserver.roster.RosterService;
-import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.nameserver.route.ExplanationSources;
 import io.pharos.nameserver.route.Routes;
 import io.pharos.nameserver.route.UnitFilter;
@@ -60,10 +55,7 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.peer.OperatorCheck;
 import io.pharos.server.peer.OperatorCheck.Target;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.pharos.nameserver.handler;
 
-import java.util.concurrent.CompletionStage;
 import io.pharos.nameserver.peer.PeerNameServers;
 import io.pharos.protocol.extension.GetDecisions;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.remoting.Exchange;
+import java.util.concurrent.CompletionStage;
 
 /** Handles requests from and about peer name servers. */
 final class PeerHandlers {

@@ -1,7 +1,5 @@
 package io.pharos.nameserver.handler;
 
-import java.util.Optional;
-import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.nameserver.access.BrokerNameOwners;
 import io.pharos.nameserver.config.LiveSettings;
 import io.pharos.nameserver.fence.Fencing;
@@ -9,6 +7,7 @@ import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
 import io.pharos.nameserver.kv.KvStore;
 import io.pharos.nameserver.network.AddressAliases;
 import io.pharos.nameserver.roster.Applicant;
+import io.pharos.nameserver.roster.BrokerBuilds;
 import io.pharos.nameserver.roster.RosterService;
 import io.pharos.nameserver.roster.StoreClaimRefused;
 import io.pharos.nameserver.route.BrokerIdentity;
@@ -37,6 +36,7 @@ import io.pharos.protocol.route.RegistrationDecoder;
 import io.pharos.remoting.Exchange;
 import io.pharos.remoting.Handler;
 import io.pharos.server.config.ConfigStore;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -1,6 +1,5 @@
 package io.pharos.nameserver.peer;
 
-import io.pharos.protocol.internal.replication.Build;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.protocol.auth.Signatures;
@@ -12,6 +11,7 @@ import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Quoted;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -268,7 +268,11 @@ final class Peer {
         }
         state = next;
         if (next.isTrouble()) {
-            LOG.warn("fellow state fellow=[{}] state=[{}] reason=[{}]", address, next.word(), Quoted.boundedReason(reason));
+            LOG.warn(
+                    "fellow state fellow=[{}] state=[{}] reason=[{}]",
+                    address,
+                    next.word(),
+                    Quoted.boundedReason(reason));
         } else {
             LOG.info("fellow state fellow=[{}] state=[{}]", address, next.word());
         }

@@ -1,10 +1,5 @@
 package io.pharos.nameserver.peer;
 
-import java.util.concurrent.CompletionStage;
-import java.util.Optional;
-import io.pharos.protocol.internal.network.Networks;
-import io.pharos.protocol.internal.replication.Build;
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.base.Clock;
 import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.roster.RosterStore;
@@ -23,9 +18,12 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.network.Networks;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.roster.AbsentGroup;
 import io.pharos.protocol.internal.roster.BrokerRoster;
 import io.pharos.protocol.internal.roster.RosterEntry;
+import io.pharos.server.peer.BuildCheck;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -33,7 +31,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -93,7 +93,7 @@ public final class PeerNameServers {
         roster = RosterStore.inMemory(clock);
     }
 
-    /** Sets the roster that the polls exchange. Not part of the public API. */
+    /** Sets the roster that the polls exchange. */
     public void share(RosterStore store) {
         roster = store;
     }
@@ -115,7 +115,8 @@ public final class PeerNameServers {
             if (peer.tryStartPoll(clock.monotonicNanos())) {
                 Credential signer = credential == null ? null : credential.get();
                 GetDecisions poll = new GetDecisions(signer == null ? null : newNonce());
-                Request query = Networks.withFields(absentGroups.withQuery(poll, roster.groups()), Build.CURRENT.addTo(ExtFields.EMPTY));
+                Request query = Networks.withFields(
+                        absentGroups.withQuery(poll, roster.groups()), Build.CURRENT.addTo(ExtFields.EMPTY));
                 Request request = signer == null ? query : new SignedRequest(query, signer);
                 CompletableFuture<Command> unused = transport
                         .ask(peer.address(), request)
@@ -125,11 +126,12 @@ public final class PeerNameServers {
                                         peer.absent(failure);
                                     } else if (signer != null && !isSigned(response, poll, signer)) {
                                         peer.unsigned(response);
-                                    } else if (response.code() == ResponseCode.SUCCESS && !Build.isNamedIn(response.ext())) {
- acceptIfSupported(peer, response);
- } else {
- accept(peer, response);
- }
+                                    } else if (response.code() == ResponseCode.SUCCESS
+                                            && !Build.isNamedIn(response.ext())) {
+                                        acceptIfSupported(peer, response);
+                                    } else {
+                                        accept(peer, response);
+                                    }
                                 },
                                 executor);
             }
@@ -176,7 +178,9 @@ public final class PeerNameServers {
         return known.stream()
                 .filter(peer -> peer.state() == PeerState.TOO_OLD)
                 .map(peer -> refusalOf(peer).handle((refusal, failure) -> refusal != null && refusal.isPresent()))
-                .reduce(CompletableFuture.completedFuture(true), (all, one) -> all.thenCombine(one, Boolean::logicalAnd))
+                .reduce(
+                        CompletableFuture.completedFuture(true),
+                        (all, one) -> all.thenCombine(one, Boolean::logicalAnd))
                 .thenApplyAsync(
                         areTooOld -> areTooOld
                                 ? Reply.failed(ResponseCode.NO_PERMISSION, Build.refusalOf("the caller"))

@@ -1,22 +1,22 @@
 package io.pharos.nameserver.roster;
 
-import io.pharos.protocol.route.Names;
-import io.pharos.protocol.internal.roster.StoreClaim;
-import io.pharos.protocol.internal.roster.StoreRuns;
-import io.pharos.protocol.internal.roster.StoreId;
-import io.pharos.protocol.internal.replication.Build;
-import io.pharos.server.peer.Peers;
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.roster.StoreClaim;
+import io.pharos.protocol.internal.roster.StoreId;
+import io.pharos.protocol.internal.roster.StoreRuns;
+import io.pharos.protocol.route.Names;
+import io.pharos.server.peer.BuildCheck;
+import io.pharos.server.peer.Peers;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds the registering brokers that run a Pharos release before 1.5. Their registrations look like those of Pharos 1.5: they

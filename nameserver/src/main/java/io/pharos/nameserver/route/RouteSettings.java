@@ -14,7 +14,7 @@ import java.util.Map;
  * @param serviceWait the time after startup during which possibly incomplete responses are withheld; zero for none
  * @param defaultTimeout the positive timeout of a broker that registers without one
  * @param liveness the settings of broker failure detection
- * @param slots the fixed slots by topic; immutable, not copied. Not part of the public API.
+ * @param slots the fixed slots by topic; immutable, not copied.
  */
 public record RouteSettings(
         boolean supportActingMaster,

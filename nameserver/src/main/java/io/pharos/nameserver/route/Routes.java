@@ -188,22 +188,22 @@ public final class Routes implements RouteSource {
         return run(() -> table.fence(next));
     }
 
-    /** Makes routes reserve the queues of the members that are down. Call it before all events. Not part of the public API. */
+    /** Makes routes reserve the queues of the members that are down. Call it before all events. */
     public void useRoster(Predicate<String> isMember) {
         table.reservations().useRoster(isMember);
     }
 
-    /** Applies a change of the roster now, instead of at the next scan. Not part of the public API. */
+    /** Applies a change of the roster now, instead of at the next scan. */
     public CompletionStage<@Nullable Void> rosterChanged() {
         return run(() -> table.reservations().followRoster(clock.monotonicNanos()));
     }
 
-    /** The topics of a member that is down; null if they are unknown. Not part of the public API. */
+    /** The topics of a member that is down; null if they are unknown. */
     public @Nullable AbsentGroup absent(String brokerName) {
         return table.reservations().find(brokerName);
     }
 
-    /** Adopts what a peer knows of a member that is down. Not part of the public API. */
+    /** Adopts what a peer knows of a member that is down. */
     public CompletionStage<@Nullable Void> adopt(AbsentGroup absent) {
         return run(() -> table.reservations().adopt(absent, clock.monotonicNanos()));
     }
@@ -406,7 +406,7 @@ public final class Routes implements RouteSource {
         return table.view().registeredBytes();
     }
 
-    /** How full the routes are, for the brokers. Not part of the public API. */
+    /** How full the routes are, for the brokers. */
     public RouteUsage usage() {
         return table.usage();
     }

@@ -28,7 +28,6 @@ public final class WarmCopy {
     private final Clock clock;
     private long savedRevision = NEVER;
     private volatile Optional<String> lastFailure = Optional.empty();
-    private volatile long savedAtMillis = NEVER;
     private volatile long currentAtNanos;
     private long pauseUntilNanos;
     private final AtomicLong failures = new AtomicLong();
@@ -102,7 +101,6 @@ public final class WarmCopy {
             file.writeStreamed(routes::writeSnapshot);
             lastFailure = Optional.empty();
             savedRevision = revision;
-            savedAtMillis = clock.wallMillis();
             currentAtNanos = now;
         } catch (IOException failure) {
             failures.incrementAndGet();
@@ -111,16 +109,6 @@ public final class WarmCopy {
         }
         long end = clock.monotonicNanos();
         pauseUntilNanos = end + PAUSE_FACTOR * (end - now);
-    }
-
-    /**
-     * Wall-clock time of the last success; -1 before the first.
-     *
-     * @deprecated use {@link #age}
-     */
-    @Deprecated
-    public long savedAtMillis() {
-        return savedAtMillis;
     }
 
     /** The time since the snapshot was last known to match the routes; initially the time since startup. */

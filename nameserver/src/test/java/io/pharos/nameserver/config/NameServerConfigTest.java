@@ -75,7 +75,7 @@ class NameServerConfigTest {
                 .build();
 
         assertThat(config.whole(ServerKeys.LISTEN_PORT)).isEqualTo(9877);
-        assertThat(config.live().orderMessageEnable()).isTrue();
+        assertThat(LiveSettings.of(config).orderMessageEnable()).isTrue();
         assertThat(config.printed())
                 .contains("somethingElse=kept\n", "serverWorkerThreads=12\n", "clientWorkerThreads=3\n")
                 .contains("configStorePath=" + file + "\n", "rocketmqHome=/opt/rocketmq\n");

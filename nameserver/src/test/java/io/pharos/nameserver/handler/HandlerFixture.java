@@ -1,12 +1,5 @@
 package io.pharos.nameserver.handler;
 
-import io.pharos.nameserver.roster.BrokerBuilds;
-import io.pharos.nameserver.kv.PublishedSlots;
-import io.pharos.nameserver.network.NetworkSettings;
-import io.pharos.nameserver.network.AddressAliases;
-import io.pharos.nameserver.roster.RosterStore;
-import io.pharos.nameserver.roster.RosterService;
-import io.pharos.server.peer.OperatorCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
@@ -17,7 +10,13 @@ import io.pharos.nameserver.fence.FenceStore;
 import io.pharos.nameserver.fence.Fencing;
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
 import io.pharos.nameserver.kv.KvStore;
+import io.pharos.nameserver.kv.PublishedSlots;
+import io.pharos.nameserver.network.AddressAliases;
+import io.pharos.nameserver.network.NetworkSettings;
 import io.pharos.nameserver.peer.PeerNameServers;
+import io.pharos.nameserver.roster.BrokerBuilds;
+import io.pharos.nameserver.roster.RosterService;
+import io.pharos.nameserver.roster.RosterStore;
 import io.pharos.nameserver.route.ExplanationSources;
 import io.pharos.nameserver.route.MinBrokerIdChange;
 import io.pharos.nameserver.route.RouteEffects;
@@ -45,6 +44,7 @@ import io.pharos.remoting.RequestTable;
 import io.pharos.server.access.Credentials;
 import io.pharos.server.config.ConfigStore;
 import io.pharos.server.config.InvalidConfig;
+import io.pharos.server.peer.OperatorCheck;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.pharos.nameserver.peer;
 
-import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.extension.ListFences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
@@ -16,6 +14,7 @@ import io.pharos.protocol.auth.Signatures;
 import io.pharos.protocol.extension.FenceDecision;
 import io.pharos.protocol.extension.FenceKey;
 import io.pharos.protocol.extension.GetDecisions;
+import io.pharos.protocol.extension.ListFences;
 import io.pharos.protocol.extension.PeerNews;
 import io.pharos.protocol.extension.PeerReport;
 import io.pharos.protocol.extension.SeenBroker;
@@ -25,6 +24,7 @@ import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Language;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ class PeerNameServersTest implements RouteEffects {
     private final List<Request> requests = new ArrayList<>();
     private @Nullable Supplier<Credential> credential;
     private CompletableFuture<Command> response = new CompletableFuture<>();
-    
+
     /** What the peer reports when it is queried. */
     private Build build = new Build("1.5.0", 8);
 
@@ -100,10 +100,13 @@ class PeerNameServersTest implements RouteEffects {
         assertThat(store.inForce()).isEmpty();
         assertThat(entry().state()).isEqualTo("too_old");
         assertThat(responseToPoll(poll, ExtFields.EMPTY).remark()).contains(Build.upgradePath());
-        assertThat(responseToPoll(poll, Build.CURRENT.addTo(ExtFields.EMPTY)).code()).isZero();
+        assertThat(responseToPoll(poll, Build.CURRENT.addTo(ExtFields.EMPTY)).code())
+                .isZero();
 
         build = new Build("1.5.0", 8);
-        assertThat(responseToPoll(poll, ExtFields.EMPTY).code()).as("before the next poll").isZero();
+        assertThat(responseToPoll(poll, ExtFields.EMPTY).code())
+                .as("before the next poll")
+                .isZero();
         peers.poll();
         assertThat(store.inForce()).containsExactly(STOP);
     }
@@ -150,12 +153,12 @@ class PeerNameServersTest implements RouteEffects {
         Credential secret = new Credential("servers", "hush");
         credential = () -> secret;
         peers = newPeers();
-Reply reply = responseToPoll(new GetDecisions("n-1"), ExtFields.EMPTY);
+        Reply reply = responseToPoll(new GetDecisions("n-1"), ExtFields.EMPTY);
         assertThat(Signatures.areSigned(reply.ext(), reply.body(), secret)).isTrue();
         assertThat(reply.ext().get("nonce")).isEqualTo("n-1");
         credential = null;
         peers = newPeers();
-assertThat(responseToPoll(new GetDecisions(null), ExtFields.EMPTY).ext().get("Signature"))
+        assertThat(responseToPoll(new GetDecisions(null), ExtFields.EMPTY).ext().get("Signature"))
                 .isNull();
     }
 
@@ -405,7 +408,14 @@ assertThat(responseToPoll(new GetDecisions(null), ExtFields.EMPTY).ext().get("Si
                 (address, request) -> {
                     if (request.spec().equals(ListFences.SPEC)) {
                         return CompletableFuture.completedFuture(new Command(
-                                0, Language.JAVA, Command.VERSION, 7, 1, null, build.addTo(ExtFields.EMPTY), Command.NO_BODY));
+                                0,
+                                Language.JAVA,
+                                Command.VERSION,
+                                7,
+                                1,
+                                null,
+                                build.addTo(ExtFields.EMPTY),
+                                Command.NO_BODY));
                     }
                     polled.add(address);
                     requests.add(request);

@@ -1,15 +1,15 @@
 package io.pharos.nameserver.roster;
 
-import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.internal.roster.StoreRuns;
-import io.pharos.protocol.internal.roster.StoreClaim;
-import io.pharos.protocol.frame.Language;
-import io.pharos.protocol.route.KvTable;
-import io.pharos.protocol.frame.ExtFields;
-import io.pharos.protocol.frame.Command;
-import io.pharos.protocol.internal.replication.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.ExtFields;
+import io.pharos.protocol.frame.Language;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.internal.roster.StoreClaim;
+import io.pharos.protocol.internal.roster.StoreRuns;
+import io.pharos.protocol.route.KvTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

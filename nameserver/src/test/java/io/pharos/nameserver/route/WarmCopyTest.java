@@ -212,7 +212,6 @@ class WarmCopyTest {
         copy.saveIfChanged();
 
         assertThat(files()).isEqualTo(once);
-        assertThat(copy.savedAtMillis()).isEqualTo(before.clock.wallMillis());
     }
 
     @Test

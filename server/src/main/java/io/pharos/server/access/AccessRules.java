@@ -147,11 +147,6 @@ public final class AccessRules {
         };
     }
 
-    /** Whether a request would pass its {@link #gate}; logs and counts nothing. */
-    public boolean admits(RequestSpec<?> request, Connection connection, Command command) {
-        return admits(planes.of(request), connection, command);
-    }
-
     /** Whether a request would pass the rule of a plane; logs and counts nothing. */
     public boolean admits(Plane plane, Connection connection, Command command) {
         Rule rule = rule(plane);

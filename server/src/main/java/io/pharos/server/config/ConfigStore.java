@@ -147,7 +147,7 @@ public final class ConfigStore<L> {
 
     /**
      * Adds keys that were unknown when the configuration was read, with their configured values and stored updates.
-     * Must precede the first update. Listeners are not notified. Not part of the public API.
+     * Must precede the first update. Listeners are not notified.
      *
      * @throws IllegalArgumentException if a name is in use or looks like that of a secret, or a configured value is invalid
      */
@@ -167,8 +167,7 @@ public final class ConfigStore<L> {
     }
 
     /**
-     * Replaces values of the startup configuration until the server stops. Listeners are not notified. Not part of the
-     * public API.
+     * Replaces values of the startup configuration until the server stops. Listeners are not notified.
      */
     public void override(Map<ConfigKey<?>, Object> values) {
         synchronized (updating) {

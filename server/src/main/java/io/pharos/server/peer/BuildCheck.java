@@ -1,13 +1,13 @@
 package io.pharos.server.peer;
 
-import io.pharos.protocol.frame.ResponseCode;
-import io.pharos.protocol.frame.Request;
-import io.pharos.protocol.internal.controller.GetControllerMetadata;
-import io.pharos.protocol.extension.ListFences;
-import io.pharos.protocol.route.KvTable;
 import io.pharos.protocol.broker.GetBrokerRuntimeInfo;
-import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.extension.ListFences;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.frame.ResponseCode;
+import io.pharos.protocol.internal.controller.GetControllerMetadata;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.protocol.route.KvTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * neither does a server that denies the query.
  */
 public enum BuildCheck {
-    BROKER("broker", new GetBrokerRuntimeInfo(), response -> KvTable.decode(response.body()).table()::get),
+    BROKER(
+            "broker",
+            new GetBrokerRuntimeInfo(),
+            response -> KvTable.decode(response.body()).table()::get),
     NAME_SERVER("name server", new ListFences(), response -> response.ext()::get),
     CONTROLLER("controller", new GetControllerMetadata(), response -> response.ext()::get);
 

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.app.fixture.OperatedCluster;
 import io.pharos.suite.internal.Tags;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +45,7 @@ class RemovedAttributesTest {
 
         for (int round = 0; round < 2; round++) {
             cluster.ok("group update billing --remove-attribute retry.backoff");
-cluster.ok("topic update orders --remove-attribute order.gather");
+            cluster.ok("topic update orders --remove-attribute order.gather");
         }
 
         for (BrokerClient broker : List.of(first, cluster.startBroker("b"))) {

@@ -34,10 +34,6 @@ public final class LongPolls implements ArrivalListener {
     private final ExtensionPoint<PausedGroups> paused = new ExtensionPoint<>(PausedGroups.class);
     private volatile boolean released;
 
-    public LongPolls(QueueSource source, Clock clock) {
-        this(source, MemoryBudget.unlimited(), clock);
-    }
-
     public LongPolls(QueueSource source, MemoryBudget memory, Clock clock) {
         this.source = source;
         this.memory = memory;

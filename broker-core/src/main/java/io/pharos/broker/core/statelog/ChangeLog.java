@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The state records of one component, for callers that may block. Thread-safe. */
-public final class ChangeLog  {
+public final class ChangeLog {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int SCAN_BATCH = 256;
 

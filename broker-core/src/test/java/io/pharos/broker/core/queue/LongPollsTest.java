@@ -3,6 +3,7 @@ package io.pharos.broker.core.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.core.memory.MemoryAccount;
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.protocol.message.Host;
 import io.pharos.store.MessageStore;
 import io.pharos.store.QueueName;
@@ -85,7 +86,7 @@ class LongPollsTest {
                 1L << 30,
                 clock,
                 (topic, queueId, next) -> {});
-        polls = new LongPolls(new LocalQueues(store), clock);
+        polls = new LongPolls(new LocalQueues(store), MemoryBudget.unlimited(), clock);
         polls.start(timer);
     }
 

@@ -63,6 +63,6 @@ public record CatalogSources(
 
     /** Whether this broker keeps the catalog, which only a master does. */
     boolean isEnabled() {
-        return isMaster() && canExchange() ;
+        return isMaster() && canExchange();
     }
 }

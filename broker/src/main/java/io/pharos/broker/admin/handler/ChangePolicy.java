@@ -5,9 +5,6 @@ import io.pharos.remoting.Exchange;
 /** Decides whether the sender of a request may create or change topics or groups. Thread-safe. */
 @FunctionalInterface
 public interface ChangePolicy {
-    /** Leaves the decision to the request's gate. */
-    ChangePolicy UNRESTRICTED = (exchange, created, changesExisting) -> {};
-
     /**
      * Called before the changes are stored, while no others can be made.
      *

@@ -3,7 +3,6 @@ package io.pharos.broker.admin.handler;
 import static io.pharos.remoting.Handler.answering;
 
 import io.pharos.broker.config.BrokerKeys;
-import io.pharos.broker.core.settings.ReplicatedSettings;
 import io.pharos.protocol.broker.GetBrokerConfig;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.frame.Reply;
@@ -23,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows and updates the configuration. The {@link ConfigStore} notifies the components that must apply a change. */
 final class ConfigHandlers {
+    /** Applies an update, as {@link ConfigStore#update} does. */
+    interface Updater {
+        void update(String properties, Who caller, Map<String, ConfigKey<?>> aliases);
+    }
+
     private final ConfigStore<?> config;
     private final Updater updater;
     private final Supplier<CompletionStage<@Nullable Void>> registered;
@@ -30,20 +34,10 @@ final class ConfigHandlers {
     /**
      * Creates the handlers.
      *
+     * @param updater applies an update to the replicas of the group
      * @param registered completes when the name servers have all changes so far; the response to an update waits for it
      */
-    ConfigHandlers(ConfigStore<?> config, Supplier<CompletionStage<@Nullable Void>> registered) {
-        this(config, config::update, registered);
-    }
-
-    /** Creates the handlers of a broker that shares its settings with its group. Not part of the public API. */
-    ConfigHandlers(
-            ConfigStore<?> config, ReplicatedSettings group, Supplier<CompletionStage<@Nullable Void>> registered) {
-        this(config, group::update, registered);
-    }
-
-    private ConfigHandlers(
-            ConfigStore<?> config, Updater updater, Supplier<CompletionStage<@Nullable Void>> registered) {
+    ConfigHandlers(ConfigStore<?> config, Updater updater, Supplier<CompletionStage<@Nullable Void>> registered) {
         this.config = config;
         this.updater = updater;
         this.registered = registered;
@@ -57,10 +51,6 @@ final class ConfigHandlers {
     void enter(RequestTable.Builder table, Executor admin) {
         table.on(admin, GetBrokerConfig.SPEC, answering((request, on) -> show()))
                 .on(admin, UpdateBrokerConfig.SPEC, this::update);
-    }
-
-    private interface Updater {
-        void update(String properties, Who caller, Map<String, ConfigKey<?>> aliases);
     }
 
     private Reply show() {

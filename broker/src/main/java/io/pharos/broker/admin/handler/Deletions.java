@@ -55,17 +55,6 @@ public final class Deletions {
             Offsets offsets,
             Statistics statistics,
             MessageStore store,
-            Consumer<String> onRemoved) {
-        this(topics, groups, offsets, statistics, store, onRemoved, false);
-    }
-
-    /** Creates the service for a broker that may have access control. */
-    public Deletions(
-            Topics topics,
-            Groups groups,
-            Offsets offsets,
-            Statistics statistics,
-            MessageStore store,
             Consumer<String> onRemoved,
             boolean separatesUsers) {
         this.separatesUsers = separatesUsers;

@@ -47,11 +47,6 @@ final class GroupHandlers {
     private final Clients clients;
     private final ChangePolicy policy;
 
-    /** Creates the handlers. */
-    GroupHandlers(Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients) {
-        this(groups, topics, deletions, offsets, clients, ChangePolicy.UNRESTRICTED);
-    }
-
     /** Creates the handlers with a policy for creating and changing groups. */
     GroupHandlers(
             Groups groups, Topics topics, Deletions deletions, Offsets offsets, Clients clients, ChangePolicy policy) {

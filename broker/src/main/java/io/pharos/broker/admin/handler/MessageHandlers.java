@@ -32,16 +32,7 @@ final class MessageHandlers {
     private final MessageLookup lookup;
     private final IntSupplier maxMessages;
 
-    /**
-     * Creates the handlers.
-     *
-     * @param maxResults the maximum number of messages that a query returns
-     */
-    MessageHandlers(MessageStore store, int maxResults) {
-        this(store, () -> maxResults);
-    }
-
-    /** Creates the handlers with a limit that can change at run time. */
+    /** {@code maxMessages} gives the current maximum number of messages that a query returns. */
     MessageHandlers(MessageStore store, IntSupplier maxMessages) {
         lookup = new MessageLookup(store);
         this.maxMessages = maxMessages;

@@ -16,11 +16,6 @@ final class RuntimeHandlers {
     private final RuntimeInfo runtime;
     private final Supplier<Map<String, String>> extensions;
 
-    /** Creates the handlers. */
-    RuntimeHandlers(RuntimeInfo runtime) {
-        this(runtime, Map::of);
-    }
-
     /** Creates handlers that also report the given statistics. */
     RuntimeHandlers(RuntimeInfo runtime, Supplier<Map<String, String>> extensions) {
         this.runtime = runtime;

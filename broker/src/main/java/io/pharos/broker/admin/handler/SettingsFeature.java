@@ -55,7 +55,8 @@ public final class SettingsFeature implements Feature {
         RequestTable.Builder table = broker.requests(
                 query(GetBrokerConfig.SPEC),
                 operator(UpdateBrokerConfig.SPEC, Action.UPDATE).onAnyReplica());
-        new ConfigHandlers(config.store(), shared, nameServers::announced).enter(table, broker.pool(Pool.ADMIN));
+        new ConfigHandlers(config.store(), shared::update, nameServers::announced)
+                .enter(table, broker.pool(Pool.ADMIN));
         broker.metrics(metrics -> metrics.gauge(
                 "rocketmq_broker_permission",
                 "What the broker may be used for: 4 reading, 2 writing, 6 both.",

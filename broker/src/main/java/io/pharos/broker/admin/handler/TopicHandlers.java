@@ -48,11 +48,6 @@ public final class TopicHandlers {
      *
      * @param registered completes when the name servers have all changes so far; the response to a change waits for it
      */
-    public TopicHandlers(Topics topics, Deletions deletions, Supplier<CompletionStage<@Nullable Void>> registered) {
-        this(topics, deletions, registered, ChangePolicy.UNRESTRICTED);
-    }
-
-    /** Creates the handlers with a policy for creating and changing topics. */
     public TopicHandlers(
             Topics topics,
             Deletions deletions,

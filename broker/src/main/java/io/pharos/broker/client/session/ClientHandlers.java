@@ -64,11 +64,6 @@ public final class ClientHandlers {
      *
      * @param admin runs the requests that may take long
      */
-    public void enter(RequestTable.Builder table, Executor admin) {
-        enter(table, admin, new SqlFilters(admin, Clock.system()), Clock.system());
-    }
-
-    /** Registers the handlers with the given SQL92 filters. */
     public void enter(RequestTable.Builder table, Executor admin, SqlFilters filters, Clock clock) {
         table.onEventLoop(HeartBeat.SPEC, admission::heartbeat)
                 .on(filters.executor(), CheckClientConfig.SPEC, answering(new SubscriptionCheck(filters, clock)::check))

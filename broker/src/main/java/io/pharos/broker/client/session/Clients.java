@@ -95,12 +95,12 @@ public final class Clients {
         restored.expect(members);
     }
 
-    /** Tells the restored members' timeout whether the broker is the master. Not part of the public API. */
+    /** Tells the restored members' timeout whether the broker is the master. */
     public MasterService masterService() {
         return restored;
     }
 
-    /** Takes the members that move here from another region. Not part of the public API. */
+    /** Takes the members that move here from another region. */
     public MovingMembers movingMembers() {
         return new MovingMembers() {
             @Override
@@ -124,7 +124,7 @@ public final class Clients {
         };
     }
 
-    /** Sets the listener for the group and id of each consumer that has unregistered. It must not block. Not part of the public API. */
+    /** Sets the listener for the group and id of each consumer that has unregistered. It must not block. */
     public void onUnregistered(BiConsumer<String, String> listener) {
         unregistered = listener;
     }
@@ -254,18 +254,7 @@ public final class Clients {
         return sessions.on(connectionId).stream().anyMatch(session -> session.isEvicted);
     }
 
-    /**
-     * The newest connection of a client, whether it consumes or produces; null when it has none.
-     *
-     * @deprecated a client id may have several connections, and the broker no longer calls this method
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public @Nullable Connection connectionOf(String clientId) {
-        return connectionsOf(clientId).stream().reduce((older, newer) -> newer).orElse(null);
-    }
-
-    /** All connections that use a client id, oldest first. Not part of the public API. */
+    /** All connections that use a client id, oldest first. */
     public List<Connection> connectionsOf(String clientId) {
         return duplicateIds.connections(clientId);
     }
@@ -280,12 +269,7 @@ public final class Clients {
         return positions;
     }
 
-    /** Returns the connection of one of a group's producers, in round-robin order; null if none is connected. */
-    public @Nullable Connection nextProducer(String group) {
-        return nextProducer(group, connection -> true);
-    }
-
-    /** As {@link #nextProducer(String)}, among the connections that meet a condition. The condition must be quick. */
+    /** Returns the connection of one of a group's producers that meets a quick condition, in round-robin order; null if there is none. */
     public @Nullable Connection nextProducer(String group, Predicate<Connection> eligible) {
         return producers.next(group, eligible);
     }
@@ -357,7 +341,7 @@ public final class Clients {
         return lifecycle.holderOf(clientId, connectionId);
     }
 
-    /** Makes the registry part of a broker's memory budget. Not part of the public API. */
+    /** Makes the registry part of a broker's memory budget. */
     public void limitBy(MemoryAccount account) {
         quota.limitBy(account);
     }

@@ -48,11 +48,6 @@ public final class GroupAdmission implements HeartbeatGroups {
      * @param registered completes when the name servers have all topics: a consumer queries its retry route next
      */
     public GroupAdmission(
-            Groups groups, Topics topics, Executor creating, Supplier<CompletionStage<@Nullable Void>> registered) {
-        this(groups, topics, creating, registered, () -> true);
-    }
-
-    GroupAdmission(
             Groups groups,
             Topics topics,
             Executor creating,

@@ -136,7 +136,7 @@ public final class Member {
         return complete;
     }
 
-    /** Since when it has had its present subscriptions, in milliseconds since 1970. Not part of the public API. */
+    /** Since when it has had its present subscriptions, in milliseconds since 1970. */
     public long subscribedMillis() {
         return subscribedMillis;
     }

@@ -72,7 +72,7 @@ final class MembersFile {
         this.clock = clock;
     }
 
-    /** Lets the file grow with the heap, and reports its use. Not part of the public API. */
+    /** Lets the file grow with the heap, and reports its use. */
     void limitBy(MemoryBudget budget) {
         maxBytes = Math.max(MemberLines.MAX_BYTES, Math.min(MAX_FILE_BYTES, budget.heapBytes() / HEAP_PER_BYTE));
         budget.report(new TableLimit(
@@ -102,7 +102,7 @@ final class MembersFile {
     }
 
     /**
-     * Removes a member that has unregistered soon, also after {@link #noteLast}. Does not block. Not part of the public API.
+     * Removes a member that has unregistered soon, also after {@link #noteLast}. Does not block.
      *
      * @param disk may block
      */
@@ -113,7 +113,7 @@ final class MembersFile {
         }
     }
 
-    /** Writes the pending removals. Not part of the public API. */
+    /** Writes the pending removals. */
     synchronized void flush() {
         isRemovalScheduled.set(false);
         Set<List<String>> gone = Set.copyOf(unregistered);

@@ -66,21 +66,8 @@ public final class QueueLocks {
      * Creates an empty lock table.
      *
      * @param topics returns a topic, or null if it does not exist; only this broker's queues can be locked
+     * @param releaseOnDisconnect whether the locks of a lost consumer end at once, at the risk of two consumers on one queue
      */
-    public QueueLocks(Clock clock, Function<String, @Nullable TopicConfig> topics) {
-        this(clock, topics, false);
-    }
-
-    /**
-     * Creates an empty lock table with a policy for lost consumers.
-     *
-     * @param releaseOnDisconnect whether their locks end at once, at the risk of two consumers on one queue
-     */
-    public QueueLocks(Clock clock, Function<String, @Nullable TopicConfig> topics, boolean releaseOnDisconnect) {
-        this(clock, topics, releaseOnDisconnect, MemoryAccount.unlimited());
-    }
-
-    /** Creates an empty lock table within a broker's memory budget. Not part of the public API. */
     public QueueLocks(
             Clock clock,
             Function<String, @Nullable TopicConfig> topics,
@@ -137,7 +124,7 @@ public final class QueueLocks {
         return granted;
     }
 
-    /** The service that keeps the locks over a change of the master. Not part of the public API. */
+    /** The service that keeps the locks over a change of the master. */
     public MasterService masterService(LockOwners owners) {
         return new MasterService() {
             @Override
@@ -308,7 +295,7 @@ public final class QueueLocks {
         return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(holder -> !isExpired(holder, now));
     }
 
-    /** Whether a client holds the lock of a queue. Not part of the public API. */
+    /** Whether a client holds the lock of a queue. */
     public synchronized boolean isHeldBy(String group, QueueName queue, String clientId) {
         Holder holder = groups.getOrDefault(group, Map.of()).get(queue);
         return holder != null && holder.clientId.equals(clientId) && !isExpired(holder, clock.monotonicNanos());

@@ -12,23 +12,13 @@ public interface RetryGroups {
      */
     Retry of(String group);
 
-    /** A group's retry policy. Not part of the public API. */
+    /** A group's retry policy. */
     default RetryPolicy policyOf(String group) {
         return RetryPolicy.DEFAULT;
     }
 
     /** Whether a group is paused, so that the failures of its consumers use no retry. */
     default boolean isPaused(String group) {
-        return false;
-    }
-
-    /**
-     * Has no effect.
-     *
-     * @deprecated retries reach a group whether it pulls or pops
-     */
-    @Deprecated
-    default boolean onlyPops(String group, String topic) {
         return false;
     }
 

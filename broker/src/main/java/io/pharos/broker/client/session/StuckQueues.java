@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,11 +64,6 @@ public final class StuckQueues {
      *     at most half as many, which leaves capacity for the queues that are pulled
      * @param after the time without a pull after which a queue is stuck; longer than a long poll, or zero for never
      */
-    public StuckQueues(Clients clients, int maxQueues, Duration after, Rules rules, Clock clock) {
-        this(clients, maxQueues, after, rules, clock, MemoryAccount.unlimited());
-    }
-
-    /** Creates the tracker within a broker's memory budget. Not part of the public API. */
     public StuckQueues(
             Clients clients, int maxQueues, Duration after, Rules rules, Clock clock, MemoryAccount account) {
         memory = account.countBy(queues::size);
@@ -130,19 +124,9 @@ public final class StuckQueues {
         }
     }
 
-    /** The point at which features name the subscriptions that need no pulls. Not part of the public API. */
+    /** The point at which features name the subscriptions that need no pulls. */
     public ExtensionPoint<PullExemption> exemption() {
         return exemption;
-    }
-
-    /**
-     * Leaves out the groups and topics that need no pulls, because they are consumed by pop.
-     *
-     * @deprecated a broker's features do this themselves
-     */
-    @Deprecated
-    public void exempt(BiPredicate<String, String> groupAndTopic) {
-        exemption.add((PullExemption) groupAndTopic::test);
     }
 
     private boolean isExempt(String group, String topic) {

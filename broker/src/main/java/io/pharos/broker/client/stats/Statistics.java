@@ -9,7 +9,6 @@ import io.pharos.broker.state.offset.Rates;
 import io.pharos.protocol.broker.BrokerStats;
 import java.time.Duration;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,11 +52,6 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
      * @param maxGroups the maximum number of pairs of group and topic with their own counters; further pairs count only
      *     for the broker, unless their group has few
      */
-    public Statistics(Names names, Clock clock, long maxGroups) {
-        this(names, clock, maxGroups, MemoryAccount.unlimited());
-    }
-
-    /** Creates the counters within a broker's memory budget. Not part of the public API. */
     public Statistics(Names names, Clock clock, long maxGroups, MemoryAccount account) {
         memory = account.countBy(() -> (long) groups.size() + sentBack.size());
         this.names = names;
@@ -198,14 +192,9 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         throughput.looked(found, nanos);
     }
 
-    /** The failed deliveries of each group. Not part of the public API. */
+    /** The failed deliveries of each group. */
     public FailureCounts failures() {
         return failures;
-    }
-
-    /** The messages that were stored or delivered since startup. */
-    public long messagesServed() {
-        return brokerPut.sum() + brokerGet.sum();
     }
 
     /** The broker-wide throughput. */
@@ -248,31 +237,9 @@ public final class Statistics implements SendObserver, PullObserver, Rates {
         void of(String topic, @Nullable String group, long messages, long bytes);
     }
 
-    /**
-     * Visits the totals of stored messages, by topic.
-     *
-     * @deprecated the broker no longer calls this method
-     */
-    @Deprecated
-    public void eachTopic(Totals totals) {
-        topics.forEach((topic, traffic) -> totals.of(topic, null, traffic.messages.sum(), traffic.bytes.sum()));
-    }
-
     /** Visits the totals of delivered messages, by topic and group. */
     public void eachGroup(Totals totals) {
         groups.forEach((key, traffic) -> totals.of(key.topic, key.group, traffic.messages.sum(), traffic.bytes.sum()));
-    }
-
-    /**
-     * Visits the number of dead letters since startup, by group.
-     *
-     * @deprecated use {@link #eachDeadByTopic}
-     */
-    @Deprecated
-    public void eachDead(BiConsumer<String, Long> totals) {
-        Map<String, Long> byGroup = new HashMap<>();
-        dead.forEach((key, count) -> byGroup.merge(key.group, count.sum(), Long::sum));
-        byGroup.forEach(totals);
     }
 
     /** Dead letters by original topic and group. Their bytes are not counted. */

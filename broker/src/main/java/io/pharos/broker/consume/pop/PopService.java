@@ -71,12 +71,7 @@ public final class PopService implements MasterService {
      * @param queues pairs of group and queue with pop state
      * @param polls pops and notification requests that wait
      */
-    public record Limits(long leases, int queues, int polls, MemoryBudget memory) {
-        /** Limits without a memory budget. */
-        public Limits(long leases, int queues, int polls) {
-            this(leases, queues, polls, MemoryBudget.unlimited());
-        }
-    }
+    public record Limits(long leases, int queues, int polls, MemoryBudget memory) {}
 
     /**
      * Threads and other surroundings.

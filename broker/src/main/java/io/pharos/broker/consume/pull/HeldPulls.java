@@ -47,12 +47,7 @@ final class HeldPulls {
     private final Clock clock;
     private final AtomicInteger size = new AtomicInteger();
 
-    HeldPulls(
-            LongPolls polls,
-            LongPollQuota quota,
-            PullReader reader,
-            PullProgress progress,
-            Clock clock) {
+    HeldPulls(LongPolls polls, LongPollQuota quota, PullReader reader, PullProgress progress, Clock clock) {
         this.polls = polls;
         this.quota = quota;
         this.reader = reader;

@@ -1,11 +1,11 @@
 package io.pharos.broker.consume.pull;
 
-import io.pharos.protocol.broker.PullMessage;
-import java.util.OptionalLong;
 import io.pharos.broker.state.position.Positions;
 import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.broker.state.position.QueueHandoverRule;
 import io.pharos.broker.state.position.Redirect;
+import io.pharos.protocol.broker.PullMessage;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The consumer offset operations that pulls need. Thread-safe. */

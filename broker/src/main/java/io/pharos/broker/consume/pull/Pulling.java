@@ -6,7 +6,6 @@ import io.pharos.broker.client.filter.SqlFilters;
 import io.pharos.broker.client.filter.TagSelection;
 import io.pharos.broker.client.session.PullGroups;
 import io.pharos.broker.client.stats.PullObserver;
-import io.pharos.broker.core.queue.LocalQueues;
 import io.pharos.broker.core.queue.LongPollQuota;
 import io.pharos.broker.core.queue.LongPolls;
 import io.pharos.broker.core.queue.ReadPacer;

@@ -1,6 +1,5 @@
 package io.pharos.broker.replication.failover;
 
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.broker.replication.stream.ReplicaContext;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.RequestFailed;
@@ -8,6 +7,7 @@ import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ControllerList;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
 import io.pharos.protocol.route.Names;
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.server.peer.Peers;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.pharos.broker.replication.failover;
 
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.broker.replication.mirror.MirroredReplica;
 import io.pharos.broker.replication.mirror.Region;
 import io.pharos.broker.replication.mirror.StandbyRole;
@@ -21,6 +20,7 @@ import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.store.replica.ReplicaLog;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.pharos.broker.replication.replica;
 
-import io.pharos.broker.replication.stream.CheckedPeers;
 import static io.pharos.broker.core.request.RequestDescriptor.query;
 import static io.pharos.broker.core.request.RequestDescriptor.replica;
 
@@ -19,6 +18,7 @@ import io.pharos.broker.core.request.Action;
 import io.pharos.broker.core.statelog.WayBack;
 import io.pharos.broker.replication.mirror.MirrorFeature;
 import io.pharos.broker.replication.stream.ApacheMaster;
+import io.pharos.broker.replication.stream.CheckedPeers;
 import io.pharos.broker.replication.stream.KnownSlaves;
 import io.pharos.broker.replication.stream.LogSender;
 import io.pharos.broker.replication.stream.MasterHandlers;

@@ -1,11 +1,11 @@
 package io.pharos.broker.replication.stream;
 
-import io.pharos.protocol.internal.replication.OpenReplication;
-import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
-import io.pharos.protocol.frame.Request;
-import io.pharos.server.peer.Peers;
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.frame.Request;
+import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
+import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.server.peer.BuildCheck;
+import io.pharos.server.peer.Peers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

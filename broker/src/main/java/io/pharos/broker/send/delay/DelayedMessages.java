@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -78,7 +77,7 @@ public final class DelayedMessages implements ArrivalListener {
     }
 
     /**
-     * The parts of a broker that make each delivery happen once. Not part of the public API.
+     * The parts of a broker that make each delivery happen once.
      *
      * @param log keeps the progress
      * @param loop delivers while the broker is the master
@@ -103,14 +102,8 @@ public final class DelayedMessages implements ArrivalListener {
             Replication replication)
             throws IOException {
         DelayProgress progress = DelayProgress.open(file, FileOps.system(), clock);
-        DelayedMessages delayed = new DelayedMessages(
-                store,
-                levels,
-                progress,
-                writeQueues,
-                clock,
-                scheduler,
-                replication.log);
+        DelayedMessages delayed =
+                new DelayedMessages(store, levels, progress, writeQueues, clock, scheduler, replication.log);
         store.expiry().keepWaiting(delayed::undelivered);
         delayed.runOn(replication.loop);
         return delayed;
@@ -141,7 +134,7 @@ public final class DelayedMessages implements ArrivalListener {
         }
     }
 
-    /** The progress as replicated state. Not part of the public API. */
+    /** The progress as replicated state. */
     public StateComponent component() {
         return log;
     }

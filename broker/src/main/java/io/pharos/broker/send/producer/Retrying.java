@@ -44,7 +44,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
-import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,24 +98,14 @@ public final class Retrying {
         this.newTopics = newTopics;
     }
 
-    /** The point at which pop adds its retries. Not part of the public API. */
+    /** The point at which pop adds its retries. */
     public ExtensionPoint<RetryCounter> retryCounter() {
         return popRetries;
     }
 
-    /** The point at which timers take the retries of groups with a backoff. Not part of the public API. */
+    /** The point at which timers take the retries of groups with a backoff. */
     public ExtensionPoint<RetryTimer> retryTimer() {
         return timer;
-    }
-
-    /**
-     * Sets the source of a group's pop retries of a message, which its record does not count.
-     *
-     * @deprecated a broker's features do this themselves
-     */
-    @Deprecated
-    public void countPopRetriesBy(ToIntBiFunction<String, MessageRecord> source) {
-        popRetries.add((RetryCounter) source::applyAsInt);
     }
 
     void configure(SendSettings next) {
@@ -192,14 +181,10 @@ public final class Retrying {
     /**
      * Handles CONSUMER_SEND_MSG_BACK, even on a read-only broker, because no other broker has the message.
      *
+     * @param header may have {@link RetryFields}
      * @param host the consumer's host
      * @param creating creates the target topic if it does not exist
      */
-    public CompletionStage<Reply> sendBack(SendBack request, String host, Executor creating) {
-        return sendBack(request, ExtFields.EMPTY, host, creating);
-    }
-
-    /** The same for a request whose header may have {@link RetryFields}. */
     CompletionStage<Reply> sendBack(SendBack request, ExtFields header, String host, Executor creating) {
         String group = request.group();
         return sendBack(new Failed(request, header, groups.policyOf(group), host, creating), groups.isPaused(group));
@@ -258,7 +243,7 @@ public final class Retrying {
         return sendBack(new Failed(request, ExtFields.EMPTY, RetryPolicy.DEFAULT, host, creating), false);
     }
 
-    /** The same for a record that has not failed, with the cause. Does not block. Not part of the public API. */
+    /** The same for a record that has not failed, with the cause. Does not block. */
     public CompletionStage<Reply> deadLetter(String group, MessageRecord record, String cause, Executor creating) {
         SendBack request = new SendBack(record.physicalOffset(), group, -1, null, null, false, null);
         Failed failed = new Failed(
@@ -340,8 +325,7 @@ public final class Retrying {
     }
 
     /**
-     * Finds or creates a group's retry or dead letter topic. A quota applies, because a consumer can invent groups. Not part of
-     * the public API.
+     * Finds or creates a group's retry or dead letter topic. A quota applies, because a consumer can invent groups.
      */
     public TopicConfig findOrCreate(String name, int queues, String host) {
         TopicConfig known = topics.find(name);

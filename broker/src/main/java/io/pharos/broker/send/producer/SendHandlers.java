@@ -33,13 +33,7 @@ public final class SendHandlers {
      *
      * @param creating runs the first message of a topic, which blocks on disk I/O
      * @param lookups reads messages from disk
-     */
-    public void enter(RequestTable.Builder table, Executor creating, Executor lookups) {
-        register(table, creating, lookups, sending::send);
-    }
-
-    /**
-     * Registers the handlers with a rate-limited warning for rejected one-way sends, whose producers get no response.
+     * @param logLimiter limits the warnings about rejected one-way sends, whose producers get no response
      */
     public void enter(RequestTable.Builder table, Executor creating, Executor lookups, LogLimiter logLimiter) {
         register(

@@ -10,8 +10,6 @@ import io.pharos.broker.core.message.Send;
 import io.pharos.broker.core.message.SendStage;
 import io.pharos.broker.core.message.SendStages;
 import io.pharos.broker.core.message.StoreResponses;
-import io.pharos.broker.send.delay.DelayStage;
-import io.pharos.broker.send.priority.PriorityStage;
 import io.pharos.broker.state.topic.Topics;
 import io.pharos.protocol.broker.SendMessage;
 import io.pharos.protocol.frame.Quoted;
@@ -50,8 +48,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sending {
     private static final int MAX_BATCH_TOPIC = 127;
-    private static final int DEFAULT_FRAME_BYTES = 16 << 20;
-
     private final MessageStore store;
     private final Topics topics;
     private final Writability writability;
@@ -69,41 +65,6 @@ public final class Sending {
     /** The prefixes of the property names for which a message of a batch is decoded; null before the first batch. */
     private volatile @Nullable List<String> specialProperties;
 
-    /** Creates the service with delay levels and priorities. It refuses transactional, timed and lite messages. */
-    public Sending(
-            MessageStore store,
-            Topics topics,
-            Writability writability,
-            Retrying retrying,
-            SendSettings settings,
-            Surroundings dependencies) {
-        this(store, topics, writability, retrying, settings, dependencies, new SendStages(store::appendAll));
-        stages.add(new PriorityStage());
-        stages.add(new AbsentFeatures());
-        stages.add(new DelayStage(() -> this.settings.waiting()));
-    }
-
-    /** Creates the service with the stages of a broker. Not part of the public API. */
-    public Sending(
-            MessageStore store,
-            Topics topics,
-            Writability writability,
-            Retrying retrying,
-            SendSettings settings,
-            Surroundings dependencies,
-            SendStages stages) {
-        this(
-                store,
-                topics,
-                writability,
-                retrying,
-                settings,
-                dependencies,
-                new SendPath(
-                        new InflatedSends(Runtime.getRuntime().maxMemory(), DEFAULT_FRAME_BYTES), stages, topic -> {}));
-    }
-
-    /** Creates the service with the stages and the limits of a broker. Not part of the public API. */
     public Sending(
             MessageStore store,
             Topics topics,

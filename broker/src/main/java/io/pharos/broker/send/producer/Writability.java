@@ -17,30 +17,12 @@ public final class Writability {
      * Creates the check, which reads the broker's permission each time.
      *
      * @param broker the broker name, for error remarks
-     */
-    public Writability(String broker, IntSupplier brokerPermission) {
-        this(broker, brokerPermission, topic -> false);
-    }
-
-    /**
-     * Creates the check with a grace period for topics.
-     *
      * @param inGracePeriod whether a topic became read-only so recently that producers may still have the old route
      */
     public Writability(String broker, IntSupplier brokerPermission, Predicate<String> inGracePeriod) {
         this.inGracePeriod = inGracePeriod;
         this.broker = broker;
         this.brokerPermission = brokerPermission;
-    }
-
-    /**
-     * Rejects a send if the broker or the topic is not writable.
-     *
-     * @throws RequestFailed with a code on which producers try another broker
-     */
-    public void check(TopicConfig topic) {
-        checkBroker();
-        checkTopic(topic);
     }
 
     /** Checks only the topic's permission. */

@@ -1,12 +1,11 @@
 package io.pharos.broker.state.group;
 
-import io.pharos.broker.core.statelog.ChangeLog;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.core.feature.ExtensionPoint;
+import io.pharos.broker.core.statelog.ChangeLog;
 import io.pharos.broker.core.statelog.StateComponent;
 import io.pharos.broker.core.statelog.StateLog;
-import io.pharos.broker.core.statelog.TableLog;
 import io.pharos.broker.core.table.TableFile;
 import io.pharos.broker.core.table.TableQuota;
 import io.pharos.broker.state.topic.Topics;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +56,7 @@ public final class Groups {
     private final GroupState state;
     private final ChangeLog log;
 
-    private Groups(
-            TableFile file, boolean autoCreate, Clock clock, TableQuota quota, StateLog stateLog) {
+    private Groups(TableFile file, boolean autoCreate, Clock clock, TableQuota quota, StateLog stateLog) {
         this.quota = quota;
         this.autoCreate = autoCreate;
         state = new GroupState(file, clock);
@@ -75,7 +72,7 @@ public final class Groups {
     public record Change(@Nullable GroupConfig before, GroupConfig after) {}
 
     /**
-     * Loads the table and adds the groups of Apache RocketMQ's tools. Not part of the public API.
+     * Loads the table and adds the groups of Apache RocketMQ's tools.
      *
      * @param autoCreate whether a group is created when a consumer uses it
      * @param log stores the changes
@@ -93,12 +90,12 @@ public final class Groups {
         return groups;
     }
 
-    /** The table as replicated state. Not part of the public API. */
+    /** The table as replicated state. */
     public StateComponent component() {
         return state;
     }
 
-    /** The point at which features add checks. Not part of the public API. */
+    /** The point at which features add checks. */
     public ExtensionPoint<?> extensionPoint() {
         return checks;
     }

@@ -6,8 +6,6 @@ import java.util.Set;
 
 /** What lag depends on besides offsets, queues and subscriptions. Thread-safe; never blocks. */
 public interface LagFacts {
-    LagFacts NONE = new LagFacts() {};
-
     /** How groups pop. A consumer that pops need not be a member of its group. */
     interface Pops {
         Pops NONE = new Pops() {};

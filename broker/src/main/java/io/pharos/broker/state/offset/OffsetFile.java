@@ -107,5 +107,4 @@ final class OffsetFile {
             LOG.warn("offset journal not deleted file=[{}]", journal.path(), failure);
         }
     }
-
 }

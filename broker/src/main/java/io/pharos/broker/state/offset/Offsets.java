@@ -5,7 +5,6 @@ import io.pharos.base.FileOps;
 import io.pharos.broker.core.feature.ExtensionPoint;
 import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.broker.core.statelog.StateLog;
-import io.pharos.broker.state.position.Break;
 import io.pharos.broker.state.position.Position;
 import io.pharos.broker.state.position.PositionRules.Claim;
 import io.pharos.broker.state.position.Positions;
@@ -28,7 +27,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +63,7 @@ public final class Offsets {
 
     private final ExtensionPoint<PopProgress> pop = new ExtensionPoint<>(PopProgress.class);
 
-    private Offsets(
-            OffsetFile file, QueueBounds bounds, OffsetQuota quota, Clock clock, StateLog state) {
+    private Offsets(OffsetFile file, QueueBounds bounds, OffsetQuota quota, Clock clock, StateLog state) {
         this.file = file;
         this.bounds = bounds;
         this.quota = quota;
@@ -95,11 +92,7 @@ public final class Offsets {
             StateLog log)
             throws IOException {
         Offsets offsets = new Offsets(
-                new OffsetFile(file, files, clock),
-                bounds,
-                new OffsetQuota(maxOffsets, memory),
-                clock,
-                log);
+                new OffsetFile(file, files, clock), bounds, new OffsetQuota(maxOffsets, memory), clock, log);
         offsets.load();
         return offsets;
     }
@@ -118,12 +111,12 @@ public final class Offsets {
                 journalEntries);
     }
 
-    /** The table as replicated state.  Not part of the public API. */
+    /** The table as replicated state. */
     public ReplicatedOffsets replicated() {
         return log;
     }
 
-    /** The rules for consumers' pulls and commits. Not part of the public API. */
+    /** The rules for consumers' pulls and commits. */
     public Positions positions() {
         return positions;
     }
@@ -243,7 +236,7 @@ public final class Offsets {
         }
     }
 
-    /** Keeps the progress of pop consumers in step with resets, copies and deletions. Not part of the public API. */
+    /** Keeps the progress of pop consumers in step with resets, copies and deletions. */
     public ExtensionPoint<PopProgress> popProgress() {
         return pop;
     }

@@ -43,17 +43,6 @@ public final class Reports {
             Directory directory,
             Rates rates,
             BrokerIdentity identity,
-            Clock clock) {
-        this(offsets, queues, directory, rates, identity, clock, LagFacts.NONE);
-    }
-
-    /** Creates the reports of a broker. Not part of the public API. */
-    public Reports(
-            Offsets offsets,
-            QueueLookup queues,
-            Directory directory,
-            Rates rates,
-            BrokerIdentity identity,
             Clock clock,
             LagFacts facts) {
         lag = new OffsetLag(offsets, queues, directory, facts);
@@ -65,7 +54,7 @@ public final class Reports {
         this.clock = clock;
     }
 
-    /** The computation of lag. Not part of the public API. */
+    /** The computation of lag. */
     public GroupLag lag() {
         return lag;
     }

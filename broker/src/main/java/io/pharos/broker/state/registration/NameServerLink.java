@@ -1,6 +1,5 @@
 package io.pharos.broker.state.registration;
 
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.base.Scheduler;
 import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.protocol.frame.Command;
@@ -17,6 +16,7 @@ import io.pharos.protocol.route.DataVersion;
 import io.pharos.protocol.route.DataVersionCodec;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.Connection;
+import io.pharos.server.peer.BuildCheck;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,12 +1,5 @@
 package io.pharos.broker.state.registration;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import java.util.Set;
-import io.pharos.protocol.internal.replication.Build;
-import io.pharos.protocol.auth.SignedRequest;
-import io.pharos.server.peer.Peers;
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.base.Clock;
 import io.pharos.base.EventLoop;
 import io.pharos.base.Scheduler;
@@ -14,8 +7,10 @@ import io.pharos.broker.config.AccessKeys;
 import io.pharos.broker.config.BrokerConfig;
 import io.pharos.broker.config.BrokerKeys;
 import io.pharos.protocol.auth.Credential;
+import io.pharos.protocol.auth.SignedRequest;
 import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.internal.registration.RouteUsage;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.protocol.route.DataVersion;
 import io.pharos.remoting.Connection;
@@ -23,14 +18,19 @@ import io.pharos.remoting.RemotingClient;
 import io.pharos.remoting.RequestTable;
 import io.pharos.remoting.WorkerPool;
 import io.pharos.server.RemotingSetup;
+import io.pharos.server.peer.BuildCheck;
+import io.pharos.server.peer.Peers;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -256,7 +256,8 @@ public final class NameServers implements AutoCloseable {
                 .sorted(Comparator.comparing(status -> status.lastFailure() > status.lastSuccess()))
                 .map(NameServerStatus::address)
                 .toList();
-        return (linked.isEmpty() ? addresses : linked).stream().filter(address -> !tooOld.contains(address)).toList();
+        return (linked.isEmpty() ? addresses : linked)
+                .stream().filter(address -> !tooOld.contains(address)).toList();
     }
 
     /** The name servers that have accepted the registration. */

@@ -6,8 +6,6 @@ import io.pharos.broker.config.BrokerIdentity;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.internal.registration.RouteUsage;
-import io.pharos.protocol.internal.roster.StoreClaim;
-import io.pharos.protocol.internal.roster.StoreId;
 import io.pharos.protocol.namesrv.RegisterBroker;
 import io.pharos.remoting.Connection;
 import io.pharos.remoting.LogLimiter;
@@ -185,20 +183,7 @@ final class Registrar {
     }
 
     /**
-     * Sets the id of the broker's store, which the name servers record. Call it before the start.
-     *
-     * @param onReplaced runs whenever a name server says that the group had another store before; must not block
-     */
-    void identifyStore(String id, Runnable onReplaced) {
-        describeStore(StoreClaim.of(id)::toExt, (response, brokerId) -> {
-            if (response.ext().get(StoreId.REPLACES) != null) {
-                onReplaced.run();
-            }
-        });
-    }
-
-    /**
-     * Sets the header fields that describe the store, in place of {@link #identifyStore}. Call it before the start.
+     * Sets the header fields that describe the store. Call it before the start.
      *
      * @param responses receives the response to each registration, also a refusal, with the registered broker id; must not block
      */
@@ -328,7 +313,7 @@ final class Registrar {
                 : now.values().stream().map(NameServerLink::status).toList();
     }
 
-    /** The usage of the fullest name server once it has all of the broker's topics. Not part of the public API. */
+    /** The usage of the fullest name server once it has all of the broker's topics. */
     RouteUsage routeUsage(int ownTopics) {
         return links.values().stream()
                 .map(link -> link.usageWith(ownTopics))

@@ -1,12 +1,11 @@
 package io.pharos.broker.state.topic;
 
-import io.pharos.broker.core.statelog.ChangeLog;
 import io.pharos.base.Clock;
 import io.pharos.base.FileOps;
 import io.pharos.broker.core.feature.ExtensionPoint;
+import io.pharos.broker.core.statelog.ChangeLog;
 import io.pharos.broker.core.statelog.StateComponent;
 import io.pharos.broker.core.statelog.StateLog;
-import io.pharos.broker.core.statelog.TableLog;
 import io.pharos.broker.core.table.TableFile;
 import io.pharos.broker.core.table.TableQuota;
 import io.pharos.protocol.broker.AttributeChanges;
@@ -34,7 +33,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +97,7 @@ public final class Topics {
             @Nullable TopicConfig before, @Nullable TopicConfig after) implements TopicCheck.Change {}
 
     /**
-     * Loads the table and adds the system topics. Not part of the public API.
+     * Loads the table and adds the system topics.
      *
      * @param log stores the changes
      * @param deleted is called with the name and the record's offset when a deletion is applied
@@ -124,7 +122,7 @@ public final class Topics {
         return topics;
     }
 
-    /** The table as replicated state. Not part of the public API. */
+    /** The table as replicated state. */
     public StateComponent component() {
         return state;
     }
@@ -221,12 +219,12 @@ public final class Topics {
         return names;
     }
 
-    /** Sets whether the system topics that clients write are {@linkplain #isProtected protected} too. Not part of the public API. */
+    /** Sets whether the system topics that clients write are {@linkplain #isProtected protected} too. */
     public void protectClientTopics(boolean on) {
         protectsClientTopics = on;
     }
 
-    /** Whether no request may create, change or delete a topic. Not part of the public API. */
+    /** Whether no request may create, change or delete a topic. */
     public boolean isProtected(String topic) {
         return isSystem(topic) && (protectsClientTopics || !SystemTopicNames.isOfClients(topic));
     }
@@ -401,7 +399,7 @@ public final class Topics {
     }
 
     /**
-     * Adds values to those that applications have declared for a topic. Not part of the public API.
+     * Adds values to those that applications have declared for a topic.
      *
      * @throws RequestFailed with code 17 or 29 unless it is an existing user topic, or 1 if the change could not be stored
      */
@@ -422,12 +420,12 @@ public final class Topics {
         }
     }
 
-    /** The points at which features add checks, attributes and defaults. Not part of the public API. */
+    /** The points at which features add checks, attributes and defaults. */
     public List<ExtensionPoint<?>> extensionPoints() {
         return List.of(checks, attributes, defaults);
     }
 
-    /** The table's entries of the runtime info. Not part of the public API. */
+    /** The table's entries of the runtime info. */
     public Map<String, String> runtimeInfo() {
         return TopicAttributes.runtimeInfo(attributes.all());
     }
@@ -523,7 +521,7 @@ public final class Topics {
     }
 
     /**
-     * Called when a deletion is applied. Not part of the public API.
+     * Called when a deletion is applied.
      *
      * @return whether a caller of {@link #delete} still waits, and will delete the topic's queues and offsets
      */

@@ -9,6 +9,7 @@ import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.client.session.QueueLocks;
 import io.pharos.broker.client.stats.Statistics;
 import io.pharos.broker.config.BrokerIdentity;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.broker.core.table.TableQuota;
 import io.pharos.broker.state.group.Groups;
 import io.pharos.broker.state.offset.FakeQueues;
@@ -57,8 +58,8 @@ final class AdminFixture implements AutoCloseable {
     final Topics topics;
     final Groups groups;
     final Offsets offsets;
-    final Statistics statistics =
-            new Statistics(new Statistics.Names("c", group -> true, "BenchmarkTest"::equals), clock, 100);
+    final Statistics statistics = new Statistics(
+            new Statistics.Names("c", group -> true, "BenchmarkTest"::equals), clock, 100, MemoryAccount.unlimited());
     final MessageStore store;
     final Clients clients;
     int retentions;
@@ -91,16 +92,18 @@ final class AdminFixture implements AutoCloseable {
                 scheduler,
                 Runnable::run,
                 noOpEvents(),
-                new QueueLocks(clock, topic -> null),
+                new QueueLocks(clock, topic -> null, false, MemoryAccount.unlimited()),
                 group -> true);
         BrokerIdentity identity = new BrokerIdentity("c", "b", "127.0.0.1:10911");
-        Deletions deletions = new Deletions(topics, groups, offsets, statistics, store, topic -> {});
+        Deletions deletions = new Deletions(topics, groups, offsets, statistics, store, topic -> {}, false);
         RequestTable.Builder table = RequestTable.builder().otherwise(Unsupported::reason);
-        new TopicHandlers(topics, deletions, () -> announced).enter(table, Runnable::run);
-        new GroupHandlers(groups, topics, deletions, offsets, clients).enter(table, Runnable::run);
+        new TopicHandlers(topics, deletions, () -> announced, (exchange, created, changesExisting) -> {})
+                .enter(table, Runnable::run);
+        new GroupHandlers(groups, topics, deletions, offsets, clients, (exchange, created, changesExisting) -> {})
+                .enter(table, Runnable::run);
         new StoreHandlers(store, topics, clients, deletions, () -> retentions++).enter(table, Runnable::run);
         new RelayHandlers(clients, store, topics, groups, identity).enter(table, Runnable::run);
-        new RuntimeHandlers(new RuntimeInfo(statistics, store, admin, () -> Map.of(1, "5,7"), clock))
+        new RuntimeHandlers(new RuntimeInfo(statistics, store, admin, () -> Map.of(1, "5,7"), clock), Map::of)
                 .enter(table, Runnable::run);
         dispatcher =
                 new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));

@@ -47,7 +47,8 @@ class ConfigHandlersTest {
                 .inForce(FileOps.system(), logLimiter);
         config.onChange(changes::add);
         RequestTable.Builder table = RequestTable.builder();
-        new ConfigHandlers(config, () -> CompletableFuture.completedFuture(null)).enter(table, Runnable::run);
+        new ConfigHandlers(config, config::update, () -> CompletableFuture.completedFuture(null))
+                .enter(table, Runnable::run);
         dispatcher = new RequestDispatcher(table.build(), logLimiter);
     }
 

@@ -48,7 +48,7 @@ class MessageHandlersTest {
         StoreSettings settings = StoreSettings.in(folder, HOST).withSizes(1 << 20, 100);
         store = MessageStore.open(settings, ReadLimits.DEFAULT, 1 << 30, clock, (topic, queue, next) -> {});
         RequestTable.Builder table = RequestTable.builder();
-        new MessageHandlers(store, 50).enter(table, Runnable::run);
+        new MessageHandlers(store, () -> 50).enter(table, Runnable::run);
         dispatcher =
                 new RequestDispatcher(table.build(), new LogLimiter(clock, "requests", Duration.ofSeconds(10), 20));
     }

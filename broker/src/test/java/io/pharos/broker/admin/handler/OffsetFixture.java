@@ -10,8 +10,10 @@ import io.pharos.broker.client.session.Clients;
 import io.pharos.broker.client.session.QueueLocks;
 import io.pharos.broker.client.stats.Statistics;
 import io.pharos.broker.config.BrokerIdentity;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.broker.state.offset.Directory;
 import io.pharos.broker.state.offset.FakeQueues;
+import io.pharos.broker.state.offset.LagFacts;
 import io.pharos.broker.state.offset.Offsets;
 import io.pharos.broker.state.offset.Rates;
 import io.pharos.broker.state.offset.Reports;
@@ -58,10 +60,10 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
             scheduler,
             Runnable::run,
             new ClientCalls(clock),
-            new QueueLocks(clock, topics::get),
+            new QueueLocks(clock, topics::get, false, MemoryAccount.unlimited()),
             group -> true);
-    final Statistics statistics =
-            new Statistics(new Statistics.Names("c", group -> true, "BenchmarkTest"::equals), clock, 100);
+    final Statistics statistics = new Statistics(
+            new Statistics.Names("c", group -> true, "BenchmarkTest"::equals), clock, 100, MemoryAccount.unlimited());
     boolean adminIsFull;
     boolean lookupsAreFull;
 
@@ -77,7 +79,7 @@ final class OffsetFixture implements Directory, Rates, AutoCloseable {
         offsets = log.start(
                 () -> log.openOffsets(folder.resolve("consumerOffset.json"), FileOps.system(), queues, Long.MAX_VALUE));
         BrokerIdentity identity = new BrokerIdentity("c", "b", "10.0.0.1:10911");
-        Reports reports = new Reports(offsets, queues, this, this, identity, clock);
+        Reports reports = new Reports(offsets, queues, this, this, identity, clock, new LagFacts() {});
         RequestTable.Builder table = RequestTable.builder();
         Executor admin = task -> {
             if (adminIsFull) {

@@ -2,6 +2,8 @@ package io.pharos.broker.client.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.client.filter.SqlFilters;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.protocol.broker.CheckClientConfig;
 import io.pharos.protocol.broker.ConsumerConnections;
 import io.pharos.protocol.broker.GetAllProducerInfo;
@@ -49,13 +51,14 @@ class ClientHandlersTest {
 
     private StuckQueues stuck() {
         StuckQueues.Rules rules = new StuckQueues.Rules(topic -> 1, (group, topic) -> null);
-        return new StuckQueues(world.clients, 1_000, Duration.ofSeconds(60), rules, world.clock);
+        return new StuckQueues(
+                world.clients, 1_000, Duration.ofSeconds(60), rules, world.clock, MemoryAccount.unlimited());
     }
 
     private RequestDispatcher dispatcher() {
         RequestTable.Builder table = RequestTable.builder();
         new ClientHandlers(world.clients, world.locks, new Groups(), stuck, connection -> false)
-                .enter(table, admin::add);
+                .enter(table, admin::add, new SqlFilters(admin::add, world.clock), world.clock);
         return new RequestDispatcher(
                 table.build(), new LogLimiter(world.clock, "requests", Duration.ofSeconds(10), 20));
     }

@@ -1,5 +1,6 @@
 package io.pharos.broker.client.session;
 
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.LockQueues;
 import io.pharos.protocol.broker.Membership;
@@ -53,7 +54,7 @@ final class ClientWorld implements ClientEvents {
     }
 
     ClientWorld(ClientSettings settings, boolean releaseLocksOnDisconnect) {
-        locks = new QueueLocks(clock, ClientWorld::topic, releaseLocksOnDisconnect);
+        locks = new QueueLocks(clock, ClientWorld::topic, releaseLocksOnDisconnect, MemoryAccount.unlimited());
         clients = new Clients(
                 settings, clock, scheduler, Runnable::run, this, locks, group -> !group.startsWith("quiet"));
     }

@@ -2,6 +2,7 @@ package io.pharos.broker.client.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.protocol.broker.HeartBeatBody;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.frame.Command;
@@ -88,7 +89,7 @@ class ClientsRaceTest {
         ManualClock clock = new ManualClock();
         ManualScheduler scheduler = new ManualScheduler(clock);
         Counting counting = new Counting();
-        QueueLocks locks = new QueueLocks(clock, ClientWorld::topic);
+        QueueLocks locks = new QueueLocks(clock, ClientWorld::topic, false, MemoryAccount.unlimited());
         Clients clients =
                 new Clients(ClientSettings.DEFAULT, clock, scheduler, Runnable::run, counting, locks, group -> true);
         FakeConnection ending = new FakeConnection(1, clock);

@@ -43,7 +43,7 @@ class GroupAdmissionTest {
     void aNewGroupIsCreatedWithTheTopicOfItsRetries() throws IOException {
         broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
-                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null), () -> true);
         broker.groups.put(
                 new GroupConfig("wide", true, true, true, false, 4, 16, 0, 1, true, 0, 15, Map.of(), new TreeMap<>()));
 
@@ -68,7 +68,7 @@ class GroupAdmissionTest {
     void whatManyConsumersWantAtOnceIsWrittenOnce() throws IOException {
         broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
-                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null), () -> true);
         long topics = broker.topics.table().dataVersion().counter();
         long groups = broker.groups.table().dataVersion().counter();
         List<CompletionStage<?>> waiting = new ArrayList<>();
@@ -89,7 +89,7 @@ class GroupAdmissionTest {
     void oneHostCannotUseUpTheGroupsThatThereMayBe() throws IOException {
         broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
-                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null), () -> true);
         for (int i = 0; i < 25; i++) {
             assertThat(admission.create(many("a" + i), HOST)).isNotNull();
         }
@@ -103,7 +103,7 @@ class GroupAdmissionTest {
     void aGroupIsOneOfAHostsShareHoweverManyConsumersComeWithIt() throws IOException {
         broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
-                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null), () -> true);
         for (int i = 0; i < 30_000; i++) {
             assertThat(admission.create(members("shared"), HOST)).isNotNull();
         }
@@ -128,7 +128,8 @@ class GroupAdmissionTest {
                     }
                     task.run();
                 },
-                () -> CompletableFuture.completedFuture(null));
+                () -> CompletableFuture.completedFuture(null),
+                () -> true);
         for (int i = 0; i < 26; i++) {
             List<Membership> refused = many("refused" + i);
             assertThatThrownBy(() -> admission.create(refused, HOST)).isInstanceOf(RejectedExecutionException.class);
@@ -151,7 +152,7 @@ class GroupAdmissionTest {
     void nobodyMayConsumeInAGroupThatIsNotThereWhereNoneIsCreated() throws IOException {
         broker = new GroupFixture(folder, false);
         GroupAdmission admission = new GroupAdmission(
-                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null), () -> true);
         broker.groups.put(GroupConfig.of("there"));
 
         assertThat(admission.isAllowed("there")).isTrue();
@@ -163,7 +164,7 @@ class GroupAdmissionTest {
     void aNameThatIsNoneIsRefused() throws IOException {
         broker = new GroupFixture(folder, true);
         GroupAdmission admission = new GroupAdmission(
-                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null));
+                broker.groups, broker.topics, later::add, () -> CompletableFuture.completedFuture(null), () -> true);
 
         assertThat(admission.isAllowed("new")).isTrue();
         assertThatThrownBy(() -> admission.isAllowed("../../x"))
@@ -192,7 +193,8 @@ class GroupAdmissionTest {
     void theFirstHeartbeatWaitsUntilTheRetryTopicIsRegistered() throws Exception {
         broker = new GroupFixture(folder, true);
         CompletableFuture<@Nullable Void> registered = new CompletableFuture<>();
-        GroupAdmission admission = new GroupAdmission(broker.groups, broker.topics, Runnable::run, () -> registered);
+        GroupAdmission admission =
+                new GroupAdmission(broker.groups, broker.topics, Runnable::run, () -> registered, () -> true);
 
         CompletableFuture<?> created = admission.create(members("g"), HOST).toCompletableFuture();
 

@@ -3,6 +3,7 @@ package io.pharos.broker.client.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.protocol.broker.LockQueues;
 import io.pharos.protocol.broker.MessageQueue;
 import io.pharos.protocol.frame.RequestFailed;
@@ -26,7 +27,9 @@ class QueueLocksTest {
             clock,
             name -> name.equals("t")
                     ? new TopicConfig(name, QUEUES, QUEUES, 6, 0, false, "SINGLE_TAG", Map.of())
-                    : null);
+                    : null,
+            false,
+            MemoryAccount.unlimited());
 
     private static LockQueues request(String group, String topic, int from, int to) {
         return new LockQueues(

@@ -3,6 +3,7 @@ package io.pharos.broker.client.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.client.session.StuckQueues.Stuck;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.protocol.broker.Membership;
 import io.pharos.protocol.broker.Subscription;
 import io.pharos.store.QueueName;
@@ -25,7 +26,8 @@ class StuckQueuesTest {
             1_000,
             Duration.ofSeconds(60),
             new StuckQueues.Rules(topic -> topic.equals("t") ? 2 : 0, (group, topic) -> forbidden.get(group)),
-            world.clock);
+            world.clock,
+            MemoryAccount.unlimited());
     private final FakeConnection first = world.connect();
     private final FakeConnection second = world.connect();
 
@@ -195,7 +197,8 @@ class StuckQueuesTest {
                 1_000,
                 Duration.ZERO,
                 new StuckQueues.Rules(topic -> 2, (group, topic) -> null),
-                world.clock);
+                world.clock,
+                MemoryAccount.unlimited());
         world.beat(first, "a", "g");
         unreported.pulled("g", "t", 1, first.id());
         unreported.pulled("gone", "t", 0, second.id());
@@ -226,7 +229,8 @@ class StuckQueuesTest {
                 20,
                 Duration.ofSeconds(60),
                 new StuckQueues.Rules(topic -> 1_024, (group, topic) -> null),
-                world.clock);
+                world.clock,
+                MemoryAccount.unlimited());
         Membership[] groups = IntStream.range(0, 50)
                 .mapToObj(i -> ClientWorld.broadcast("g" + i))
                 .toArray(Membership[]::new);

@@ -3,6 +3,7 @@ package io.pharos.broker.client.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.Scheduler;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.protocol.broker.BrokerStats;
 import io.pharos.testkit.ManualClock;
 import io.pharos.testkit.ManualScheduler;
@@ -22,7 +23,10 @@ class StatisticsTest {
     private final ManualClock clock = new ManualClock();
     private final ManualScheduler scheduler = new ManualScheduler(clock);
     private final Statistics statistics = new Statistics(
-            new Statistics.Names("c", group -> !group.startsWith("made-up"), "SELF_TEST_TOPIC"::equals), clock, 5);
+            new Statistics.Names("c", group -> !group.startsWith("made-up"), "SELF_TEST_TOPIC"::equals),
+            clock,
+            5,
+            MemoryAccount.unlimited());
     private Scheduler.Cancellation sampling = () -> {};
 
     @BeforeEach
@@ -73,7 +77,8 @@ class StatisticsTest {
 
         assertThat(statistics.find("GROUP_GET_NUMS", "T@made-up")).isNull();
         assertThat(statistics.find("SNDBCK_PUT_NUMS", "T@made-up")).isNull();
-        statistics.eachDead((group, count) -> assertThat(group).isNull());
+        statistics.eachDeadByTopic(
+                (topic, group, count, bytes) -> assertThat(group).isNull());
         scheduler.advance(Duration.ofSeconds(10));
         assertThat(find("BROKER_GET_NUMS", "c").minute().sum()).isEqualTo(2);
     }
@@ -178,7 +183,8 @@ class StatisticsTest {
 
     @Test
     void groupThatFillsTheTableLeavesCountersForOthers() {
-        Statistics shared = new Statistics(new Statistics.Names("c", group -> true, topic -> false), clock, 160);
+        Statistics shared = new Statistics(
+                new Statistics.Names("c", group -> true, topic -> false), clock, 160, MemoryAccount.unlimited());
         for (int i = 0; i <= 160; i++) {
             shared.given("big", "t" + i, 0, 1, 1);
         }

@@ -96,7 +96,7 @@ final class LiteWorld implements LiteRules, AutoCloseable {
                 1L << 30,
                 clock,
                 (topic, queueId, next) -> {});
-        polls = new LongPolls(new Source(new LocalQueues(store)), clock);
+        polls = new LongPolls(new Source(new LocalQueues(store)), MemoryBudget.unlimited(), clock);
         start();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.consume.pop.Holder.Kind;
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopNotification;
 import io.pharos.protocol.internal.keys.PopMode;
@@ -35,7 +36,7 @@ class AttemptsTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100));
+        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100, MemoryBudget.unlimited()));
         world.maxRetries = 0;
     }
 

@@ -6,6 +6,7 @@ import static io.pharos.broker.consume.pop.PopWorld.idsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.protocol.broker.PopReceipt;
 import io.pharos.protocol.internal.keys.PopMode;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class BroadcastPopTest {
 
     @BeforeEach
     void start() throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(100_000, 10_000, 10_000));
+        world = new PopWorld(directory, new PopService.Limits(100_000, 10_000, 10_000, MemoryBudget.unlimited()));
         setBroadcast(true);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.broker.client.session.FakeConnection;
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.protocol.internal.keys.KeyRuns;
 import io.pharos.protocol.internal.keys.PopMode;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class KeyRunsTest {
 
     @BeforeEach
     void start() throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100));
+        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100, MemoryBudget.unlimited()));
         world.group = world.group.withAttributes(Map.of(PopMode.MAX_INFLIGHT, "1"));
     }
 

@@ -42,7 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Seeded runs of pops, acknowledgements, failed commits, crashes and clock moves against a model of the promises. */
 @Tag(Tags.SCALED)
 class PopModelTest {
-    private static final PopService.Limits ROOMY = new PopService.Limits(1_000_000, 100, 10_000);
+    private static final PopService.Limits ROOMY =
+            new PopService.Limits(1_000_000, 100, 10_000, MemoryBudget.unlimited());
     private static final int STEPS = 4_000;
 
     @TempDir
@@ -314,7 +315,7 @@ class PopModelTest {
 
     @Test
     void aGroupAtItsLimitGetsOnlyRedeliveriesAndOthersAreServed() throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(20, 100, 100));
+        world = new PopWorld(directory, new PopService.Limits(20, 100, 100, MemoryBudget.unlimited()));
         IntStream.range(0, 30).forEach(i -> world.send(0, "a"));
         assertThat(popNow(GROUP, 10, 0).join().deliveries()).hasSize(10);
 
@@ -359,7 +360,7 @@ class PopModelTest {
 
     @Test
     void bulkPopShrinksNearTheLimitOnLeases() throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(300, 100, 100));
+        world = new PopWorld(directory, new PopService.Limits(300, 100, 100, MemoryBudget.unlimited()));
         IntStream.range(0, 250).forEach(i -> world.send(0, "a"));
 
         assertThat(popNow(GROUP, 100, 0).join().deliveries()).hasSize(100);
@@ -368,7 +369,7 @@ class PopModelTest {
 
     @Test
     void oneGroupCannotTakeAllLongPolls() throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(20, 100, 10));
+        world = new PopWorld(directory, new PopService.Limits(20, 100, 10, MemoryBudget.unlimited()));
         List<CompletableFuture<Popped>> waiting =
                 IntStream.range(0, 5).mapToObj(i -> popNow(GROUP, 1, 5_000)).toList();
 

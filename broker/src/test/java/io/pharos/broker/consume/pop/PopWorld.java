@@ -5,6 +5,7 @@ import io.pharos.broker.MasterLog;
 import io.pharos.broker.client.filter.SqlFilters;
 import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.client.session.PullOwners;
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.broker.core.queue.LocalQueues;
 import io.pharos.broker.core.queue.LongPolls;
 import io.pharos.broker.core.statelog.StateComponent;
@@ -85,7 +86,7 @@ final class PopWorld implements StateWriter, PopRules, QueueBounds, AutoCloseabl
                 1L << 30,
                 clock,
                 (topic, queueId, next) -> arrived(topic, queueId, next));
-        polls = new LongPolls(new LocalQueues(store), clock);
+        polls = new LongPolls(new LocalQueues(store), MemoryBudget.unlimited(), clock);
         polls.start(timer);
         offsetLog = new MasterLog(directory.resolve("offsets"), clock);
         offsets = offsetLog.start(

@@ -19,6 +19,7 @@ import io.pharos.broker.consume.pull.PullRules;
 import io.pharos.broker.consume.pull.PullSettings;
 import io.pharos.broker.consume.pull.PulledOffsets;
 import io.pharos.broker.consume.pull.Pulling;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.broker.state.offset.PopProgress;
 import io.pharos.broker.state.position.CommitResult;
 import io.pharos.broker.state.position.QueueCaller;
@@ -71,7 +72,7 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
         this.pops = pops;
         pops.owners = this;
         pops.offsets.popProgress().add(this);
-        locks = new QueueLocks(pops.clock, topic -> CONFIG);
+        locks = new QueueLocks(pops.clock, topic -> CONFIG, false, MemoryAccount.unlimited());
         clients = new Clients(
                 ClientSettings.DEFAULT,
                 pops.clock,
@@ -82,7 +83,12 @@ final class PullWorld implements PullGroups, PullOwners, PopProgress {
                 group -> false);
         LogLimiter limiter = new LogLimiter(pops.clock, "test", Duration.ofSeconds(1), 1);
         StuckQueues stuck = new StuckQueues(
-                clients, 100, Duration.ZERO, new StuckQueues.Rules(topic -> 0, (group, topic) -> null), pops.clock);
+                clients,
+                100,
+                Duration.ZERO,
+                new StuckQueues.Rules(topic -> 0, (group, topic) -> null),
+                pops.clock,
+                MemoryAccount.unlimited());
         PullSettings settings = new PullSettings(true, 1_000, true, 100);
         pulling = new Pulling(
                 pops.store,

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.consume.pop.PullWorld.Consumer;
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.broker.core.queue.PausedGroups;
 import io.pharos.broker.state.position.CommitResult;
 import io.pharos.protocol.frame.Reply;
@@ -41,7 +42,7 @@ class QueueHandoverTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100));
+        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100, MemoryBudget.unlimited()));
         pulls = new PullWorld(world);
         popper = new FakeConnection(1, world.clock);
     }

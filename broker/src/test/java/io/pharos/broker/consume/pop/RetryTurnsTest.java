@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.client.session.FakeConnection;
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.internal.keys.PopMode;
@@ -34,7 +35,7 @@ class RetryTurnsTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100));
+        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100, MemoryBudget.unlimited()));
         world.group = GroupConfig.decode(UTF_8.encode("{\"groupName\":\"g\",\"consumeMessageOrderly\":true}"));
         world.retryQueues.add(new GroupQueue(GROUP, RETRIES, 0));
     }

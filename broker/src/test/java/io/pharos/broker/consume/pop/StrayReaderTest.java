@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.consume.pop.PullWorld.Consumer;
+import io.pharos.broker.core.memory.MemoryBudget;
 import io.pharos.protocol.broker.PopMessage;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.internal.group.GetQueueHolders.Held;
@@ -40,7 +41,7 @@ class StrayReaderTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100));
+        world = new PopWorld(directory, new PopService.Limits(10_000, 100, 100, MemoryBudget.unlimited()));
         pulls = new PullWorld(world);
         stray = new Holder("stray", Holder.Kind.STATELESS, new FakeConnection(1, world.clock));
     }

@@ -1,17 +1,18 @@
 package io.pharos.broker.consume.pull;
 
-import io.pharos.broker.client.session.FakeConnection;
-import io.pharos.protocol.broker.PullMessage;
-import io.pharos.broker.state.position.QueueCaller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
 import io.pharos.broker.GroupFixture;
 import io.pharos.broker.MasterLog;
+import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.client.session.StuckQueues;
+import io.pharos.broker.core.memory.MemoryAccount;
 import io.pharos.broker.state.offset.FakeQueues;
 import io.pharos.broker.state.offset.Offsets;
+import io.pharos.broker.state.position.QueueCaller;
 import io.pharos.protocol.broker.GroupConfig;
+import io.pharos.protocol.broker.PullMessage;
 import io.pharos.remoting.LogLimiter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,8 @@ class PulledOffsetsTest {
                 1_000,
                 Duration.ofSeconds(60),
                 new StuckQueues.Rules(topic -> 1, (group, topic) -> null),
-                broker.clock);
+                broker.clock,
+                MemoryAccount.unlimited());
         LogLimiter logLimiter = new LogLimiter(broker.clock, "commits", Duration.ofSeconds(10), 20);
         PulledOffsets pulls = new PulledOffsets(offsets, broker.clients, stuck, logLimiter, broker.groups::contains);
 

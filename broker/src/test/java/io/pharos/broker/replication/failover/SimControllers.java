@@ -115,6 +115,7 @@ final class SimControllers {
             process.server = this;
             elector = new Elector(
                     this,
+                    group -> CompletableFuture.completedFuture(false),
                     task -> process.schedule(Duration.ZERO, task),
                     world,
                     target -> CompletableFuture.completedFuture(world.refuses(process, target)));

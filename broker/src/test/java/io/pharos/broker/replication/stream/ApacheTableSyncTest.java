@@ -1,11 +1,10 @@
 package io.pharos.broker.replication.stream;
 
-import org.junit.jupiter.api.AutoClose;
-import io.pharos.broker.core.table.TableQuota;
-import io.pharos.broker.MasterLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.base.FileOps;
+import io.pharos.broker.MasterLog;
+import io.pharos.broker.core.table.TableQuota;
 import io.pharos.broker.state.group.Groups;
 import io.pharos.broker.state.topic.TopicSettings;
 import io.pharos.broker.state.topic.Topics;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

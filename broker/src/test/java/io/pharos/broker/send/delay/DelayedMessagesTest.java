@@ -1,9 +1,9 @@
 package io.pharos.broker.send.delay;
 
-import io.pharos.base.FileOps;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.base.FileOps;
 import io.pharos.broker.MasterLog;
 import io.pharos.broker.MessagingFixture;
 import io.pharos.broker.core.schedule.WorkLoop;

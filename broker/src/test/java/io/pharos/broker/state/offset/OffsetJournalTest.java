@@ -1,22 +1,20 @@
 package io.pharos.broker.state.offset;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.AfterEach;
-import io.pharos.broker.MasterLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pharos.broker.MasterLog;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.testkit.ManualClock;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The journal in the store of an early build, which a table reads when it opens. */
 class OffsetJournalTest {

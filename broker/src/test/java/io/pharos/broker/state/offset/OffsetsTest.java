@@ -1,14 +1,14 @@
 package io.pharos.broker.state.offset;
 
-import io.pharos.broker.client.session.FakeConnection;
-import io.pharos.broker.state.position.SubscriptionTime;
-import io.pharos.broker.state.position.PositionRules;
-import io.pharos.broker.state.position.QueueCaller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.broker.MasterLog;
+import io.pharos.broker.client.session.FakeConnection;
 import io.pharos.broker.state.offset.ReplicatedOffsets.LocalCommit;
+import io.pharos.broker.state.position.PositionRules;
+import io.pharos.broker.state.position.QueueCaller;
+import io.pharos.broker.state.position.SubscriptionTime;
 import io.pharos.protocol.broker.ConsumerOffsets;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.testkit.ManualClock;
@@ -69,8 +69,10 @@ class OffsetsTest {
 
     /** Pulls as a consumer that chooses its offsets. */
     private void seek(long offset) {
-        QueueCaller caller = new QueueCaller(QueueCaller.Kind.LITE_PULL, new FakeConnection(1, clock), "c", null, "G", "T", 0);
-        var unused = offsets.positions().pull(caller, offset, false, PositionRules.Buffer.UNKNOWN, SubscriptionTime.UNKNOWN);
+        QueueCaller caller =
+                new QueueCaller(QueueCaller.Kind.LITE_PULL, new FakeConnection(1, clock), "c", null, "G", "T", 0);
+        var unused =
+                offsets.positions().pull(caller, offset, false, PositionRules.Buffer.UNKNOWN, SubscriptionTime.UNKNOWN);
     }
 
     @Test

@@ -62,7 +62,8 @@ public record ReplicaHeartbeat(
                 position,
                 health,
                 proposal,
-                LogState.UNKNOWN, Build.CURRENT,
+                LogState.UNKNOWN,
+                Build.CURRENT,
                 Build.BASE_LEVEL,
                 Mirror.NONE,
                 null);

@@ -1,20 +1,20 @@
 package io.pharos.interop.client;
 
-import io.pharos.client.consumer.PoppedMessage;
-import io.pharos.client.consumer.PopConsumer;
-import io.pharos.client.consumer.PollConsumer;
-import io.pharos.broker.send.transaction.TransactionChecker;
-import io.pharos.client.producer.Producer;
-import io.pharos.client.message.Message;
-import io.pharos.client.PharosClient;
-import io.pharos.interop.peer.BrokerSpec;
-import io.pharos.interop.peer.Broker;
-import io.pharos.interop.peer.NameServer;
-import io.pharos.suite.internal.Tags;
-import io.pharos.interop.peer.PreviousBuild;
-import io.pharos.interop.peer.Lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.broker.send.transaction.TransactionChecker;
+import io.pharos.client.PharosClient;
+import io.pharos.client.consumer.PollConsumer;
+import io.pharos.client.consumer.PopConsumer;
+import io.pharos.client.consumer.PoppedMessage;
+import io.pharos.client.message.Message;
+import io.pharos.client.producer.Producer;
+import io.pharos.interop.peer.Broker;
+import io.pharos.interop.peer.BrokerSpec;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.NameServer;
+import io.pharos.interop.peer.PreviousBuild;
+import io.pharos.suite.internal.Tags;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,9 @@ class ReleasedClientsTest {
     @ParameterizedTest
     @EnumSource(names = {"RELEASE_1_4_0", "LAST_RELEASE"})
     void clientSendsAndReceivesInEachWay(PreviousBuild release) throws Exception {
-        String classPath = release.classpath() + File.pathSeparator + Path.of("target/test-classes").toAbsolutePath();
+        String classPath = release.classpath()
+                + File.pathSeparator
+                + Path.of("target/test-classes").toAbsolutePath();
         Path results = directory.resolve("results");
         Path log = directory.resolve("log");
         try (Lab lab = new Lab(ReleasedClientsTest.class)) {
@@ -50,7 +52,8 @@ class ReleasedClientsTest {
                             .with("messageDelayLevel", "1s"))
                     .awaitRegistered(server);
             Process program = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
                             "-XX:TieredStopAtLevel=1",
                             "-cp",
                             classPath,
@@ -110,7 +113,8 @@ class ReleasedClientsTest {
 
         private static List<String> poll(PharosClient client) {
             List<String> bodies = new ArrayList<>();
-            PollConsumer consumer = client.consumer("polling").subscribe("Events").startPolling();
+            PollConsumer consumer =
+                    client.consumer("polling").subscribe("Events").startPolling();
             while (bodies.size() < EVENTS) {
                 consumer.poll(WAIT).forEach(message -> bodies.add(message.text()));
             }
@@ -120,7 +124,8 @@ class ReleasedClientsTest {
 
         private static List<String> pop(PharosClient client) {
             List<String> bodies = new ArrayList<>();
-            PopConsumer consumer = client.consumer("popping").subscribe("Events").startPopping();
+            PopConsumer consumer =
+                    client.consumer("popping").subscribe("Events").startPopping();
             while (bodies.size() < EVENTS) {
                 for (PoppedMessage popped : consumer.receive(EVENTS, WAIT, WAIT)) {
                     bodies.add(popped.message().text());
@@ -143,7 +148,8 @@ class ReleasedClientsTest {
         }
 
         private static List<String> listenInOrder(PharosClient client, Producer producer) throws InterruptedException {
-            List.of("1", "2", "3").forEach(body -> producer.send(Message.of("Steps", body).withOrderingKey("key")));
+            List.of("1", "2", "3")
+                    .forEach(body -> producer.send(Message.of("Steps", body).withOrderingKey("key")));
             BlockingQueue<String> received = new LinkedBlockingQueue<>();
             client.consumer("ordered").subscribe("Steps").listenInOrder(message -> received.add(message.text()));
             return take(received, 3);
@@ -152,7 +158,8 @@ class ReleasedClientsTest {
         private static String request(PharosClient client, Producer producer) {
             producer.send(Message.of("Calls", "creates the topic"));
             client.consumer("replying").subscribe("Calls", "call").listen(message -> producer.reply(message, "pong"));
-            return producer.request(Message.of("Calls", "ping").withTag("call"), WAIT).text();
+            return producer.request(Message.of("Calls", "ping").withTag("call"), WAIT)
+                    .text();
         }
 
         private static List<String> take(BlockingQueue<String> queue, int count) throws InterruptedException {

@@ -1,18 +1,18 @@
 package io.pharos.interop.replica;
 
-import java.nio.charset.StandardCharsets;
-import io.pharos.client.message.ReceivedMessage;
-import io.pharos.client.PharosClient;
-import io.pharos.admin.internal.cluster.BrokerGroup;
-import io.pharos.suite.internal.Tags;
-import io.pharos.testkit.TestPorts;
-import io.pharos.interop.peer.ChildJvm;
-import io.pharos.interop.peer.PreviousBuild;
-import io.pharos.interop.peer.Lab;
-import io.pharos.protocol.internal.replication.Build;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.admin.internal.cluster.BrokerGroup;
+import io.pharos.client.PharosClient;
+import io.pharos.client.message.ReceivedMessage;
+import io.pharos.interop.peer.ChildJvm;
+import io.pharos.interop.peer.Lab;
+import io.pharos.interop.peer.PreviousBuild;
+import io.pharos.protocol.internal.replication.Build;
+import io.pharos.suite.internal.Tags;
+import io.pharos.testkit.TestPorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,12 +68,13 @@ class OldServersTest {
                 .until(() -> oldNameServer.process().logged("before 1.5; upgrade every server to Pharos 1.5") == 1);
 
         send(oldRoutes, "kept");
-        Inspector.eventually("the stored roster").until(() -> filesOf(oldNameServer).keySet().stream()
-                .anyMatch(name -> name.startsWith("brokers")));
+        Inspector.eventually("the stored roster")
+                .until(() -> filesOf(oldNameServer).keySet().stream().anyMatch(name -> name.startsWith("brokers")));
         Map<String, String> oldRoster = filesOf(oldNameServer);
         Server newMaster = startBroker(Lab.ownClasspath(), "broker-b", both);
         awaitRefusal(newMaster, "name server " + oldRoutes);
-        Inspector.eventually("the new master's route").until(() -> groupsIn(newCluster).contains("broker-b"));
+        Inspector.eventually("the new master's route")
+                .until(() -> groupsIn(newCluster).contains("broker-b"));
 
         assertThat(groupsIn(newCluster)).containsExactly("broker-b");
         assertThat(filesOf(oldNameServer).keySet()).containsAll(oldRoster.keySet());
@@ -136,13 +137,23 @@ class OldServersTest {
 
     private Server start(String build, String command, String address, String... settings) {
         return new Server(
-                lab, List.of(), build, command, address, directory.resolve(address.replace(':', '-')), List.of(settings));
+                lab,
+                List.of(),
+                build,
+                command,
+                address,
+                directory.resolve(address.replace(':', '-')),
+                List.of(settings));
     }
 
     private Server startBroker(String build, String name, String nameServers, String... settings) {
         Stream<String> common =
                 Stream.of("brokerName=" + name, "namesrvAddr=" + nameServers, "mappedFileSizeCommitLog=1048576");
-        return start(build, "broker", newAddress(), Stream.concat(common, Stream.of(settings)).toArray(String[]::new));
+        return start(
+                build,
+                "broker",
+                newAddress(),
+                Stream.concat(common, Stream.of(settings)).toArray(String[]::new));
     }
 
     private void startController(String build, String nameServer, String controller) {

@@ -116,11 +116,11 @@ class ReleaseUpgradeTest {
                         .credentials(new Credential("shop", SECRET))
                         .connect())) {
             load.addApacheClients(lab, nameServers, String.join(";", grpcEndpoints.subList(0, 3)), signing);
-                            for (String topic : WITH_SLOTS) {
-                    run(previous, "topic rebalance " + topic);
-                }
-                assertSlotsAndCatalog();
-            boolean movesKeys = Soak.isRunning() ;
+            for (String topic : WITH_SLOTS) {
+                run(previous, "topic rebalance " + topic);
+            }
+            assertSlotsAndCatalog();
+            boolean movesKeys = Soak.isRunning();
             for (String build : Soak.isRunning() ? List.of(next, previous, next) : List.of(next)) {
                 List<String> restarted = new ArrayList<>();
                 CommandHook hook = new CommandHook(directory);
@@ -144,7 +144,7 @@ class ReleaseUpgradeTest {
                 LOG.info("cluster restarted sends=[{}] failures=[{}]", load.sends(), load.failures());
             }
 
-                            assertSlotsAndCatalog();
+            assertSlotsAndCatalog();
             if (!west.isEmpty()) {
                 // The standbys must have everything too.
                 run(next, "mirror switch --to west");

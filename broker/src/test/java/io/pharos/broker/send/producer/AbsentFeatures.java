@@ -18,8 +18,8 @@ import io.pharos.protocol.route.TopicConfig;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Refuses the messages that need a feature of a broker, for a {@link Sending} that runs without one. */
-final class AbsentFeatures implements SendStage {
+/** Stands in for a broker's transactions, timers and lite topics, and refuses their messages. */
+public final class AbsentFeatures implements SendStage {
     @Override
     public List<String> properties() {
         return List.of(MessageProperties.HALF, TimerFormat.PROPERTY_PREFIX, LiteTopics.PROPERTY, LiteTopics.DISPATCH);
