@@ -14,8 +14,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class BrokerBuildsTest {
     });
 
     private static CompletableFuture<Command> runtimeInfo(int code, Build build) {
-        SortedMap<String, String> table = new TreeMap<>();
+        NavigableMap<String, String> table = new TreeMap<>();
         build.addTo(ExtFields.EMPTY).forEach(table::put);
         ByteBuffer body = ByteBuffer.wrap(new KvTable(table).encode());
         return CompletableFuture.completedFuture(

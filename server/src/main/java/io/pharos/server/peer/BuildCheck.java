@@ -10,6 +10,7 @@ import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.route.KvTable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -21,20 +22,11 @@ import org.jspecify.annotations.Nullable;
  * neither does a server that denies the query.
  */
 public enum BuildCheck {
-    BROKER(
-            "broker",
-            new GetBrokerRuntimeInfo(),
-            response -> KvTable.decode(response.body()).table()::get),
-    NAME_SERVER("name server", new ListFences(), response -> response.ext()::get),
-    CONTROLLER("controller", new GetControllerMetadata(), response -> response.ext()::get);
+    BROKER("broker"),
+    NAME_SERVER("name server"),
+    CONTROLLER("controller");
 
     private final String kind;
-
-    @SuppressWarnings("ImmutableEnumChecker") // The queries are records without components.
-    private final Request query;
-
-    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
-    private final Function<Command, Function<String, @Nullable String>> fieldsOf;
 
     /** A request was not sent, because its receiver runs a Pharos release before 1.5. */
     public static final class TooOld extends IOException {
@@ -45,20 +37,32 @@ public enum BuildCheck {
         }
     }
 
-    BuildCheck(String kind, Request query, Function<Command, Function<String, @Nullable String>> fieldsOf) {
+    BuildCheck(String kind) {
         this.kind = kind;
-        this.query = query;
-        this.fieldsOf = fieldsOf;
     }
 
     /** Completes with the refusal of the server at an address, or empty if the server is accepted. Fails without a response. */
     public CompletableFuture<Optional<String>> refusalOf(Peers peers, String address, Duration timeout) {
+        Request query = switch (this) {
+            case BROKER -> new GetBrokerRuntimeInfo();
+            case NAME_SERVER -> new ListFences();
+            case CONTROLLER -> new GetControllerMetadata();
+        };
         return peers.call(address, query, timeout)
-                .thenApply(response -> Optional.of(response)
-                        .filter(any -> response.code() == ResponseCode.SUCCESS)
-                        .map(fieldsOf)
-                        .filter(fields -> fields.apply(Build.VERSION_KEY) != null)
-                        .filter(fields -> !Build.from(fields).isSupported())
-                        .map(fields -> Build.refusalOf(kind + " " + address)));
+                .thenApply(response -> reportsUnsupportedBuild(response)
+                        ? Optional.of(Build.refusalOf(kind + " " + address))
+                        : Optional.empty());
+    }
+
+    private boolean reportsUnsupportedBuild(Command response) {
+        if (response.code() != ResponseCode.SUCCESS) {
+            return false;
+        }
+        Function<String, @Nullable String> fields = response.ext()::get;
+        if (this == BROKER) {
+            Map<String, String> runtimeInfo = KvTable.decode(response.body()).table();
+            fields = runtimeInfo::get;
+        }
+        return fields.apply(Build.VERSION_KEY) != null && !Build.from(fields).isSupported();
     }
 }
