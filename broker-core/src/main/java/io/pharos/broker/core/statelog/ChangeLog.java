@@ -150,7 +150,6 @@ public final class ChangeLog {
     }
 
     /** The component has changed without a record, so its next snapshot must be written. */
-    /** The table has changed in memory alone, because the log is not writable. */
     public void changedLocally() {
         state.snapshots().touch(component);
     }

@@ -248,8 +248,7 @@ final class OffsetState implements ReplicatedOffsets {
         return master;
     }
 
-    /** A slave's records of its clients stay with it. */
-    /** Queues a line of the history or the starts for the other replicas. */
+    /** Queues a line of the history or the starts for the other replicas. A slave's records of its clients stay with it. */
     void logHistory(String line) {
         if (master && unloggedHistory.size() < MAX_UNLOGGED_LINES) {
             unloggedHistory.add(line);
