@@ -30,6 +30,11 @@ public record KeyIndexSettings(boolean enabled, int hashSlots, int fileEntries) 
         }
     }
 
+    /** Returns a copy with the index disabled. */
+    public KeyIndexSettings disabled() {
+        return new KeyIndexSettings(false, hashSlots, fileEntries);
+    }
+
     IndexLayout layout() {
         return new IndexLayout(enabled, hashSlots, fileEntries);
     }

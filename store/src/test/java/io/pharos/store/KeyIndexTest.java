@@ -229,8 +229,7 @@ class KeyIndexTest {
 
     @Test
     void messagesAreIndexedOnceTheIndexIsEnabled() throws IOException {
-        IndexRig rig = new IndexRig(
-                directory, new KeyIndexSettings(false, IndexRig.SMALL.hashSlots(), IndexRig.SMALL.fileEntries()));
+        IndexRig rig = new IndexRig(directory, IndexRig.SMALL.disabled());
         long first = rig.append("T", "U", "K", "tag");
         assertThat(rig.find(KeyQuery.of("T", "K", 10))).isEmpty();
         assertThat(rig.files()).isEmpty();

@@ -2,13 +2,13 @@ package io.pharos.interop.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pharos.broker.send.transaction.TransactionChecker;
 import io.pharos.client.PharosClient;
 import io.pharos.client.consumer.PollConsumer;
 import io.pharos.client.consumer.PopConsumer;
 import io.pharos.client.consumer.PoppedMessage;
 import io.pharos.client.message.Message;
 import io.pharos.client.producer.Producer;
+import io.pharos.client.producer.TransactionChecker;
 import io.pharos.interop.peer.Broker;
 import io.pharos.interop.peer.BrokerSpec;
 import io.pharos.interop.peer.Lab;
