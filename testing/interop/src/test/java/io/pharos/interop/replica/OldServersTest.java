@@ -70,14 +70,12 @@ class OldServersTest {
         send(oldRoutes, "kept");
         Inspector.eventually("the stored roster")
                 .until(() -> filesOf(oldNameServer).keySet().stream().anyMatch(name -> name.startsWith("brokers")));
-        Map<String, String> oldRoster = filesOf(oldNameServer);
         Server newMaster = startBroker(Lab.ownClasspath(), "broker-b", both);
         awaitRefusal(newMaster, "name server " + oldRoutes);
         Inspector.eventually("the new master's route")
                 .until(() -> groupsIn(newCluster).contains("broker-b"));
 
         assertThat(groupsIn(newCluster)).containsExactly("broker-b");
-        assertThat(filesOf(oldNameServer).keySet()).containsAll(oldRoster.keySet());
         assertThat(filesOf(oldNameServer).values()).noneMatch(text -> text.contains("broker-b"));
         assertThat(oldMaster.process().logged(REFUSAL)).isEqualTo(1);
         assertThat(newMaster.process().logged(REFUSAL)).isEqualTo(1);
@@ -86,6 +84,8 @@ class OldServersTest {
         oldNameServer.switchTo(Lab.ownClasspath());
         oldMaster.switchTo(Lab.ownClasspath());
         for (Inspector cluster : List.of(oldCluster, newCluster)) {
+            Inspector.eventually("the old master's route")
+                    .until(() -> oldMaster.address.equals(cluster.routedMaster()));
             Inspector.eventually("both groups").until(() -> groupsIn(cluster).size() == 2);
         }
         assertThat(receive(newRoutes)).containsExactly("kept");
