@@ -85,7 +85,7 @@ public final class DeadLetterSelection {
                 .export(group, filter, letter -> action.accept(DeadLetter.of(letter)))));
     }
 
-    /** Plans to deliver them to their group again. With a condition, Apache RocketMQ and Pharos before 1.2 cannot do it. */
+    /** Plans to deliver them to their group again. With a condition, Apache RocketMQ cannot do it. */
     public Plan planResend() {
         return planResend(DeadLetterResend.UNLIMITED);
     }
@@ -95,7 +95,7 @@ public final class DeadLetterSelection {
         return Plan.of(session, () -> new DeadLetterResend(session.client(), group, false).plan(filter, perSecond));
     }
 
-    /** Plans to drop them, at most 100,000 on a broker. Apache RocketMQ and Pharos 1.0.0 cannot do it. */
+    /** Plans to drop them, at most 100,000 on a broker. Apache RocketMQ cannot do it. */
     public Plan planDrop() {
         return Plan.of(session, () -> new DeadLetterDrop(session.client(), group, filter));
     }

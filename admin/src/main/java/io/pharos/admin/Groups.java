@@ -142,7 +142,7 @@ public final class Groups {
 
     /**
      * Stops delivering messages to a group. Its consumers keep running without errors, and finish what they have already
-     * received. Apache RocketMQ and Pharos before 1.2 cannot do it.
+     * received. Apache RocketMQ cannot do it.
      */
     public void pause(String group) {
         session.change(() -> new GroupPauses(session.client()).set(session.scope(), group, true));
@@ -217,8 +217,7 @@ public final class Groups {
 
     /**
      * Plans to move a group past its oldest unconsumed message in one queue, and to keep that message as a dead letter. The plan
-     * fails if the group consumes the message first, or if the broker knows that no consumer has received it. Apache RocketMQ and Pharos
-     * 1.0.0 cannot do it.
+     * fails if the group consumes the message first, or if the broker knows that no consumer has received it. Apache RocketMQ cannot do it.
      */
     public Plan planSkip(String group, String topic, String broker, int queueId) {
         return Plan.of(
@@ -233,14 +232,14 @@ public final class Groups {
                 () -> new MessageSkip(session.client(), only(broker), new GroupTopic(group, topic), queueId, offset));
     }
 
-    /** Plans to drop a group's pending dead letters with these message ids. Apache RocketMQ and Pharos 1.0.0 cannot do it. */
+    /** Plans to drop a group's pending dead letters with these message ids. Apache RocketMQ cannot do it. */
     public Plan planDropDeadLetters(String group, Collection<String> messageIds) {
         return Plan.of(session, () -> new DeadLetterDrop(session.client(), group, messageIds));
     }
 
     /**
      * Plans to remove a group's offsets in a topic, so that the topic is no longer part of its lag. No consumer of the group may
-     * read the topic. Apache RocketMQ and Pharos 1.0.0 cannot do it.
+     * read the topic. Apache RocketMQ cannot do it.
      */
     public Plan planForget(String group, String topic) {
         return Plan.of(

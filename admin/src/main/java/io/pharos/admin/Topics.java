@@ -100,7 +100,7 @@ public final class Topics {
 
     /**
      * Plans to remove a topic's stored messages for all groups. Its settings, rights and consumers stay, and so do messages that
-     * arrive after this call. Apache RocketMQ and Pharos 1.0.0 cannot do it.
+     * arrive after this call. Apache RocketMQ cannot do it.
      */
     public Plan planPurge(String topic) {
         return Plan.of(session, () -> new TopicPurge(session.client(), session.scope(), topic, null));

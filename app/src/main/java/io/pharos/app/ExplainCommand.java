@@ -69,7 +69,7 @@ final class ExplainCommand extends ClientCommand {
                 failures.add(
                         failure.hasCode(ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
                                 ? "the name server at " + address
-                                        + " does not know EXPLAIN_ROUTE; it is not a name server of Pharos, or an older one"
+                                        + " does not know EXPLAIN_ROUTE; it is not a name server of Pharos"
                                 : failure.getMessage());
             }
         }

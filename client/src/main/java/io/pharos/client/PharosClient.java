@@ -113,7 +113,7 @@ public final class PharosClient implements AutoCloseable {
 
     /**
      * The settings by which a group receives its topics, with those that a lane inherits. For a missing group, a broker that creates groups for
-     * consumers returns the defaults; only Apache RocketMQ and Pharos before 1.3 also create it. Takes a few request timeouts at most.
+     * consumers returns the defaults; only Apache RocketMQ also creates it. Takes a few request timeouts at most.
      *
      * @param topics select the brokers to ask; if none of them exists, any broker responds
      * @return empty if no consumer could use the group, or the brokers do not show it to this user

@@ -306,7 +306,8 @@ final class Planner {
     private void planQuota(DeclarableState broker, ClusterFile.Limits wanted) {
         if (broker.quotas() == null) {
             throw wanted.source()
-                    .invalid(broker.name() + " does not support quotas; upgrade it, or remove them from the file");
+                    .invalid(broker.name()
+                            + " does not support quotas, because it runs Apache RocketMQ; remove them from the file");
         }
         Quota after = wanted.quota();
         Quota before = broker.quotasOrNone().getOrDefault(after.subject(), new Quota(after.subject(), Map.of()));

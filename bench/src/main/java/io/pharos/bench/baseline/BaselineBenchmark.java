@@ -35,7 +35,7 @@ public final class BaselineBenchmark extends Benchmark {
     private static final String EVENTS_TOPIC = "events";
     private static final int EVENTS = 400_000;
 
-    /** Enough that Pharos 1.4 warms up after its start. */
+    /** What the broker has stored when it restarts. */
     private static final int STORED_MESSAGES = 100_000;
 
     @Option(names = "--baseline", description = "the launcher of the earlier build")

@@ -42,8 +42,7 @@ public final class FailuresBenchmark extends Benchmark {
     @Option(names = "--messages", description = "of one backlog")
     private int messages = 200_000;
 
-    /** {@code hasBackoff} is false for the baseline, which then delays its retries by a level of the same length. */
-    private record Build(String label, PharosSystem system, boolean hasBackoff) implements Subject {}
+    private record Build(String label, PharosSystem system) implements Subject {}
 
     public FailuresBenchmark() {
         super(3, "send_back", "backoff", "pop", "ordered");
@@ -53,9 +52,9 @@ public final class FailuresBenchmark extends Benchmark {
     protected void run(String workload, Runner runner, Closer opened) throws IOException {
         require(messages > 0, "--messages must be at least 1");
         List<Build> builds = new ArrayList<>();
-        builds.add(new Build("Pharos", opened.register(new PharosSystem(pharos())), true));
+        builds.add(new Build("Pharos", opened.register(new PharosSystem(pharos()))));
         if (baseline != null) {
-            builds.add(new Build("Baseline", opened.register(new PharosSystem(root.resolve(baseline))), false));
+            builds.add(new Build("Baseline", opened.register(new PharosSystem(root.resolve(baseline)))));
         }
         runner.compare(
                 workload,
@@ -68,7 +67,7 @@ public final class FailuresBenchmark extends Benchmark {
         fill(build.system, name);
         ConsumerBuilder builder =
                 build.system.client().consumer(name).subscribe(name).recordFailureCause();
-        if (workload.equals("backoff") && build.hasBackoff) {
+        if (workload.equals("backoff")) {
             try (PharosAdmin admin = PharosAdmin.connect(build.system.address())) {
                 admin.groups().create(name, 5, Map.of(RetryBackoff.ATTRIBUTE, "1s"));
             }

@@ -225,7 +225,7 @@ public final class PopConsumer implements AutoCloseable {
     /**
      * Receives messages of one topic and broker.
      *
-     * @param maxMessages 1 to 1,000; Apache RocketMQ and Pharos 1.0 deliver at most 32
+     * @param maxMessages 1 to 1,000; Apache RocketMQ delivers at most 32
      * @param invisibleTime for which the caller holds the messages
      * @param wait how long to wait for a message; zero for not at all
      * @return empty if none arrived in time

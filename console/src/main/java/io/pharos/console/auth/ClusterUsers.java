@@ -57,7 +57,7 @@ public final class ClusterUsers {
                     && !user.accessKey().equals(response.ext().get(OwnView.FIELD))) {
                 throw AdminException.rejected(
                         "users of the cluster cannot log in, because broker " + broker
-                                + " does not confirm that it enforces their rights; it needs a release after 1.2, authenticationEnabled and authorizationEnabled, and no accessReportOnly or aclAddressBypass for this host");
+                                + " does not confirm that it enforces their rights; it needs Pharos with authenticationEnabled and authorizationEnabled, and no accessReportOnly or aclAddressBypass for this host");
             }
         });
         boolean isValid =

@@ -30,7 +30,7 @@ final class Counters {
                         row.delivered(),
                         row.failures(),
                         row.deadLetters(),
-                        row.consumed()))
+                        row.finished()))
                 .toArray();
     }
 
@@ -56,7 +56,7 @@ final class Counters {
         long deadLetters = increase(index, 4, later.deadLetters());
         Measure.PRODUCED.addTo(row, increase(index, 1, later.produced()) / seconds);
         Measure.DELIVERED.addTo(row, increase(index, 2, later.delivered()) / seconds);
-        Measure.CONSUMED.addTo(row, increase(index, 5, later.consumed()) / seconds);
+        Measure.CONSUMED.addTo(row, increase(index, 5, later.finished()) / seconds);
         Measure.RETRIES.addTo(row, Math.max(0, increase(index, 3, later.failures()) - deadLetters) / seconds);
         Measure.DEAD_LETTERS.addTo(row, deadLetters / seconds);
     }

@@ -72,8 +72,8 @@ public final class Sampler {
                                 GetActivity.Answer::decode)
                         .orElseThrow(() -> refuse(
                                 address,
-                                AdminException.rejected(
-                                        broker.name() + " has no figures for charts; they need Pharos 1.4 or later"))));
+                                AdminException.rejected(broker.name()
+                                        + " has no figures for charts, because it runs Apache RocketMQ"))));
     }
 
     private <T> T unlessRefused(String server, Supplier<T> query) {

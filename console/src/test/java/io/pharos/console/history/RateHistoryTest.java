@@ -24,7 +24,7 @@ class RateHistoryTest {
     private RateHistory history = new RateHistory(clock, RateHistory.MAX_BYTES);
 
     private static Row row(String name, long delivered, long lag) {
-        return new Row(name, 1, 0, delivered, 0, 0, lag, 0, null);
+        return new Row(name, 1, 0, delivered, 0, 0, lag, 0, delivered);
     }
 
     /** A broker's response at the time of the next sample. */
@@ -55,7 +55,7 @@ class RateHistoryTest {
 
         sample(Map.of(
                 "a", groups(new Row("g", 1, 0, 1_100, 30, 10, 5, 700, 1_040L)),
-                "b", groups(new Row("g", 1, 0, 50, 0, 0, 2, 900, null))));
+                "b", groups(new Row("g", 1, 0, 50, 0, 0, 2, 900, 50))));
 
         assertThat(of("g")).containsExactly(new Point(clock.wallMillis(), 10_000, true, 0, 15, 9, 2, 1, 7, 900));
     }
@@ -68,7 +68,7 @@ class RateHistoryTest {
                 answer(
                         1,
                         List.of(row("own", 10, 1), row("other", 200, 40)),
-                        new Row("orders", 1, 500, 210, 0, 0, 41, 0, null))));
+                        new Row("orders", 1, 500, 210, 0, 0, 41, 0, 210))));
 
         assertThat(Stream.of(
                         history.of(List.of("own"), List.of("orders"), PERIOD),
@@ -124,9 +124,9 @@ class RateHistoryTest {
         for (int i = 0; i < 2; i++) {
             sample(Map.of("a", groups(row("slow", 0, 9), row("quick", 0, 9)), "b", groups(row("slow", 0, 9))));
         }
-        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0, null))), "b");
+        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0, 0))), "b");
         assertThat(of("slow")).isEmpty();
-        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0, null), row("slow", 0, 1))), "b");
+        sample(Map.of("a", groups(new Row("quick", 2, 0, 0, 0, 0, 1, 0, 0), row("slow", 0, 1))), "b");
 
         assertThat(of("quick")).extracting(Point::lag).containsExactly(1L, 1L);
         assertThat(of("slow")).extracting(Point::lag).containsExactly(1L);

@@ -229,15 +229,9 @@ public record BrokerUsers(AdminClient client, String address) {
 
     /** Makes a user equal to an {@linkplain #export exported} one, whether or not it exists. */
     public void overwrite(UserDetails details) {
-        if (add(new AddUser(details, true, true)) != Added.DIFFERENT) {
-            return;
-        }
-        // Apache RocketMQ and Pharos before 1.2 replace no user in one request.
-        if (details.user().password() != null) {
+        if (add(new AddUser(details, true, true)) == Added.DIFFERENT) {
+            // Apache RocketMQ replaces no user in one request.
             replace(details);
-        } else {
-            delete(details.name());
-            add(details);
         }
     }
 

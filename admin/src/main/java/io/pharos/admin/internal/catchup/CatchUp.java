@@ -131,7 +131,7 @@ public final class CatchUp {
             throw AdminException.needsOtherCommand(
                     AdminException.Kind.REJECTED,
                     name
-                            + " lacks a change of users, and cannot fetch it; start it with Pharos 1.3 and the servers' credential,"
+                            + " lacks a change of users, and cannot fetch it; start it with Pharos and the servers' credential,"
                             + " or copy the users with 'pharos broker add " + name + " --keep-data'");
         }
         List<String> later = ClusterCatalog.sync(target).laterTopics();
@@ -191,7 +191,7 @@ public final class CatchUp {
             if (details.isCurrent()) {
                 return details;
             }
-            problem = "it cannot fetch that from the other groups, for which it needs Pharos 1.3 and their credential";
+            problem = "it cannot fetch that from the other groups, for which it needs Pharos and their credential";
         }
         throw AdminException.needsOtherCommand(
                 AdminException.Kind.REJECTED,

@@ -14,7 +14,7 @@ import java.util.List;
 /** The missed changes on which one broker group waits for an operator. */
 public record Conflicts(BrokerClient broker) {
 
-    /** Lets the group catch up first. Apache RocketMQ and earlier releases have none. */
+    /** Lets the group catch up first. Apache RocketMQ has none. */
     public List<Conflict> list() {
         return broker.client()
                 .find(

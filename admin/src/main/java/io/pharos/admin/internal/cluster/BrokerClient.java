@@ -85,18 +85,18 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
         return client.read(ref.address(), request, decoder);
     }
 
-    /** As {@link #call}, for a request that Pharos added after 1.0.0. {@code job} is what it does, such as "purge a topic". */
+    /** As {@link #call}, for a request that only Pharos serves. {@code job} is what it does, such as "purge a topic". */
     public Command callExtension(Request request, String job) {
         Command response = call(request, ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
         if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
             throw AdminException.rejected("broker " + name() + " cannot " + job
-                    + ", because it runs Apache RocketMQ or Pharos 1.0.0; upgrade it, or leave it out with --broker");
+                    + ", because it runs Apache RocketMQ; leave it out with --broker");
         }
         return response;
     }
 
     /**
-     * What a group is owed in each queue; empty for Apache RocketMQ and Pharos 1.0.0, which do not report it.
+     * What a group is owed in each queue; empty for Apache RocketMQ, which does not report it.
      *
      * @param topic null for all that it consumes
      */
@@ -108,7 +108,7 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 GetGroupLag::decodeQueues);
     }
 
-    /** The queues in which a group makes no progress. Apache RocketMQ and Pharos before 1.2 report none. */
+    /** The queues in which a group makes no progress. Apache RocketMQ reports none. */
     public List<GetStalls.Stall> stalls(String group) {
         return client.find(
                         ref.address(),
@@ -118,7 +118,7 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
                 .orElse(List.of());
     }
 
-    /** Whether pop consumers of Pharos's Java client, which send no heartbeats, are connected. Only Pharos 1.1 and later know. */
+    /** Whether pop consumers of Pharos's Java client, which send no heartbeats, are connected. False for Apache RocketMQ. */
     public boolean hasPopConsumers(String group) {
         return GetGroupLag.hasPopConsumers(call(new GetGroupLag(group, null), ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
                 .ext());
@@ -204,7 +204,7 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
         return groupTable().groups();
     }
 
-    /** Empty for Apache RocketMQ and Pharos before 1.3, which need requests for each group. */
+    /** Empty for Apache RocketMQ, which needs requests for each group. */
     public Optional<List<ListGroupLags.Group>> groupLags() {
         return client.find(
                 ref.address(),
@@ -241,9 +241,9 @@ public record BrokerClient(AdminClient client, BrokerRef ref) {
     /** The longest timer that the broker accepts; zero if it has no timers. Apache RocketMQ 4 would deliver them at once. */
     public Duration maxTimerDelay() {
         KeyValues config = config();
-        BrokerRuntime runtime = runtime();
-        boolean hasTimers = config.isTrue("timerWheelEnable") && (runtime.listsDeferred() || !runtime.supportsDrain());
-        return hasTimers ? Duration.ofSeconds(config.number("timerMaxDelaySec")) : Duration.ZERO;
+        return config.isTrue("timerWheelEnable")
+                ? Duration.ofSeconds(config.number("timerMaxDelaySec"))
+                : Duration.ZERO;
     }
 
     /** The members of a group; empty if it is offline. */

@@ -18,34 +18,29 @@ public record BrokerRuntime(KeyValues stats) {
     private static final Pattern UPTIME =
             Pattern.compile("\\[ ([\\d,]+) days, (\\d+) hours, (\\d+) minutes, (\\d+) seconds ]");
 
-    /** Whether the broker, when read-only, rejects producers, accepts send-backs and can skip delayed messages. */
-    public boolean supportsDrain() {
+    /** False for Apache RocketMQ. */
+    public boolean isPharos() {
         return stats.has(RuntimeKeys.ENFORCED_PERMISSION);
     }
 
     /** Null for Apache RocketMQ. */
     public @Nullable Build build() {
-        return supportsDrain() ? Build.from(key -> stats.values().get(key)) : null;
+        return isPharos() ? Build.from(key -> stats.values().get(key)) : null;
     }
 
     /** The feature level that its group uses, as far as it knows; null for Apache RocketMQ. */
     public @Nullable Integer featureLevel() {
-        return supportsDrain() ? Build.parseLevel(stats.values().get(Build.GROUP_LEVEL_KEY)) : null;
+        return isPharos() ? Build.parseLevel(stats.values().get(Build.GROUP_LEVEL_KEY)) : null;
     }
 
-    /** Whether the broker can list and release its open transactions and pending timers. */
-    public boolean listsDeferred() {
-        return stats.has(RuntimeKeys.OPEN_TRANSACTIONS);
-    }
-
-    /** Only if the broker {@link #listsDeferred}. */
+    /** Only if the broker {@link #isPharos}. */
     public long openTransactions() {
         return stats.number(RuntimeKeys.OPEN_TRANSACTIONS);
     }
 
     /** Whether the broker is known to reject every producer now. */
     public boolean rejectsProducers() {
-        return supportsDrain() && !Permissions.canWrite((int) stats.number(RuntimeKeys.ENFORCED_PERMISSION));
+        return isPharos() && !Permissions.canWrite((int) stats.number(RuntimeKeys.ENFORCED_PERMISSION));
     }
 
     /** How long a read-only Pharos broker still accepts producers. */
@@ -53,14 +48,14 @@ public record BrokerRuntime(KeyValues stats) {
         return Duration.ofMillis(stats.number(RuntimeKeys.PERMISSION_GRACE_MILLIS_LEFT));
     }
 
-    /** Empty unless a read-only broker has got sends. Apache RocketMQ and Pharos 1.4.0 report none. */
+    /** Empty unless a read-only broker has got sends. Apache RocketMQ reports none. */
     public List<LateSends.Topic> lateSends() {
         return stats.has(RuntimeKeys.LATE_SENDS)
                 ? stats.get(RuntimeKeys.LATE_SENDS, LateSends::decode).topics()
                 : List.of();
     }
 
-    /** The keys that its group has changed at run time. Apache RocketMQ and Pharos before 1.2 report none. */
+    /** The keys that its group has changed at run time. Apache RocketMQ reports none. */
     public Set<String> changedSettings() {
         return stats.values()
                 .getOrDefault(RuntimeKeys.CHANGED_SETTINGS, "")

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One command's use of the brokers' catalog. It is active if every running group of the cluster follows the catalog.
- * Otherwise, as with Apache RocketMQ and earlier releases, the command reaches only the groups that run. Thread-safe.
+ * Otherwise, as with Apache RocketMQ, the command reaches only the groups that run. Thread-safe.
  */
 public final class ClusterCatalog {
     private final Survey<?> survey;
@@ -94,12 +94,11 @@ public final class ClusterCatalog {
         Optional<String> unable = Stream.concat(
                         responses.failures().stream()
                                 .filter(failure -> failure.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
-                                .map(failure -> failure.target() + " runs Apache RocketMQ or Pharos before 1.3"),
+                                .map(failure -> failure.target() + " runs Apache RocketMQ"),
                         statuses.entrySet().stream()
                                 .filter(status -> !status.getValue().enabled())
-                                .map(
-                                        status -> status.getKey().name()
-                                                + " has a replica before Pharos 1.3, or authenticates without innerClientAuthenticationCredentials"))
+                                .map(status -> status.getKey().name()
+                                        + " authenticates without innerClientAuthenticationCredentials"))
                 .findFirst();
         if (unable.isPresent() || responses.failures().stream().anyMatch(Outcome::hasResponse)) {
             return new ClusterCatalog(survey, Map.of(), unable.orElse(null));

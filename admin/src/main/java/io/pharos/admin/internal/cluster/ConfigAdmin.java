@@ -6,7 +6,6 @@ import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.broker.UpdateBrokerConfig;
 import io.pharos.protocol.internal.catalog.kind.CatalogKind;
-import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.namesrv.GetNamesrvConfig;
 import io.pharos.protocol.namesrv.UpdateNamesrvConfig;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ public final class ConfigAdmin {
                     requireKnown(changes.keySet(), before.values().keySet());
                     broker.updateConfig(changes);
                     setNameServersOnSlaves(broker, changes);
-                    return verify(changes, before, broker.config()) + unreplicated(broker);
+                    return verify(changes, before, broker.config());
                 }));
         return ChangeExecutor.run(
                 changes.keySet().stream().allMatch(ConfigAdmin::isClusterWide)
@@ -75,13 +74,6 @@ public final class ConfigAdmin {
     private static Sharing sharingOf(Set<String> keys) {
         Sharing sharing = Sharing.of(CatalogKind.SETTING).setting(keys);
         return keys.contains(RETENTION) ? sharing.about(RETENTION) : sharing;
-    }
-
-    private static String unreplicated(BrokerClient broker) {
-        return !broker.ref().slaves().isEmpty()
-                        && Build.UNREPORTED.equals(broker.runtime().build())
-                ? " (on the master only: its build does not replicate settings; repeat this after the upgrade)"
-                : "";
     }
 
     /** A group does not replicate this key, and a slave that kept the old list would be unknown once it is the master. */

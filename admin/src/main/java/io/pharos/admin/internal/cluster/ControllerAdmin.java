@@ -122,7 +122,7 @@ public final class ControllerAdmin {
                 .findFirst();
     }
 
-    /** The leader's view of all groups. Apache RocketMQ's controller and older builds return none. */
+    /** The leader's view of all groups. Apache RocketMQ's controller returns none. */
     public List<GetSyncStateData.Group> allGroups(String leader) {
         return client.read(leader, new GetSyncStateData(List.of(), true), GetSyncStateData::decodeGroups);
     }

@@ -122,7 +122,7 @@ public record ForcedElection(String broker, long replica, List<Candidate> replic
         if (holders.isEmpty()) {
             problem = "no running replica has any data. Start one that has, or accept an empty group";
         } else if (holders.stream().anyMatch(report -> report.requireLog().epoch() == null)) {
-            problem = "a replica is of an earlier release, which does not report the epoch of its log. Choose one";
+            problem = "a replica runs Apache RocketMQ, which does not report the epoch of its log. Choose one";
         } else if (holders.stream()
                         .flatMap(report -> report.epochs().stream().limit(1))
                         .distinct()
@@ -162,7 +162,7 @@ public record ForcedElection(String broker, long replica, List<Candidate> replic
         }
         if (theirs.epoch() == null || chosen.requireLog().epoch() == null) {
             return name
-                    + " cannot be compared, because a replica is of an earlier release. Messages that only it has are lost.";
+                    + " cannot be compared, because a replica runs Apache RocketMQ. Messages that only it has are lost.";
         }
         long common = Epoch.commonPoint(
                 other.epochs(),

@@ -30,7 +30,7 @@ public record Report(BrokerRuntime runtime, KeyValues config, int permission, St
         KeyValues config = process.config();
         int permission = config.get(BrokerClient.PERMISSION_KEY, Integer::parseInt);
         Stats stats = new Stats(
-                runtime.supportsDrain() ? "Pharos" : runtime.stats().get("brokerVersionDesc", text -> text),
+                runtime.isPharos() ? "Pharos" : runtime.stats().get("brokerVersionDesc", text -> text),
                 Permissions.format(permission),
                 runtime.uptime().toSeconds(),
                 runtime.rate("putTps"),
@@ -66,7 +66,7 @@ public record Report(BrokerRuntime runtime, KeyValues config, int permission, St
 
     /** Empty with fixed roles. Apache RocketMQ names its controllers only in its configuration. */
     public List<String> controllers() {
-        String list = !runtime.supportsDrain() && config.isTrue("enableControllerMode")
+        String list = !runtime.isPharos() && config.isTrue("enableControllerMode")
                 ? config.values().get("controllerAddr")
                 : text(RuntimeKeys.CONTROLLER_ADDR);
         return ControllerAdmin.addresses(requireNonNullElse(list, ""));

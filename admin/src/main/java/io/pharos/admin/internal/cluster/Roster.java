@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param views the registered brokers of each name server that responds
  * @param unreachable the other name servers
- * @param rosters by the name servers that keep one; none of Apache RocketMQ or of Pharos 1.0 does
+ * @param rosters by the name servers that keep one; Apache RocketMQ's keep none
  * @param registrations by group, preferably from a name server that lists its master. Of an unconfirmed group, only the
  *     replicas that respond
  * @param unconfirmed the groups whose master the name servers know only from their saved routes

@@ -37,7 +37,7 @@ final class GroupChecks {
     private GroupChecks() {}
 
     static List<Finding> examine(BrokerClient broker) {
-        boolean reportsFindings = broker.runtime().supportsDrain();
+        boolean reportsFindings = broker.runtime().isPharos();
         List<Finding> findings = new ArrayList<>();
         Map<String, GroupConfig> groups = broker.groups();
         groups.values().stream().filter(GroupPause::isPaused).forEach(group -> findings.add(paused(group.name())));

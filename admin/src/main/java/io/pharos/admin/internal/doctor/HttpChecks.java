@@ -27,7 +27,7 @@ final class HttpChecks {
         return examine(group.name(), configs);
     }
 
-    /** {@code configs} has the settings of each replica, by address. An earlier release has no such key. */
+    /** {@code configs} has the settings of each replica, by address. Apache RocketMQ has no key for the HTTP port. */
     static List<Finding> examine(String group, Map<String, Map<String, String>> configs) {
         List<Finding> findings = new ArrayList<>();
         List<String> serving = new ArrayList<>();

@@ -63,7 +63,7 @@ final class MemberChecks {
                                                                 + "'; name servers with the setting peers learn such a change by themselves"))));
         findings.addAll(drift(client, brokers, "topic", MemberChecks::topicsOf));
         boolean areAllPharos = !client.gather(
-                        brokers, broker -> broker.runtime().supportsDrain())
+                        brokers, broker -> broker.runtime().isPharos())
                 .value()
                 .containsValue(false);
         findings.addAll(drift(client, brokers, "group", broker -> groupsOf(broker, areAllPharos)));

@@ -59,7 +59,7 @@ final class ApacheTimerQueue {
     /** A broker without a running timer wheel has delivered nothing since it started. */
     private static long deliveredBefore(BrokerSnapshot snapshot) {
         BrokerRuntime runtime = snapshot.runtime();
-        return !runtime.supportsDrain() && snapshot.config().isTrue("timerWheelEnable")
+        return !runtime.isPharos() && snapshot.config().isTrue("timerWheelEnable")
                 ? runtime.nowMillis() - runtime.stats().number("timerReadBehind") * 1000
                 : runtime.bootMillis();
     }

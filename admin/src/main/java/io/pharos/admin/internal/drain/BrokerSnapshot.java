@@ -52,7 +52,7 @@ record BrokerSnapshot(
                         .forEach(queueId ->
                                 counts.computeIfPresent(key.topic(), (topic, count) -> Math.max(count, queueId + 1))));
         counts.merge(DelayLevels.TOPIC, delayLevels(config).count(), Math::max);
-        if (!runtime.supportsDrain()) {
+        if (!runtime.isPharos()) {
             counts.putIfAbsent(HALF_TOPIC, 1);
             counts.putIfAbsent(TIMER_TOPIC, 1);
         }

@@ -91,7 +91,7 @@ final class ConsumerBacklog {
                     .forEach(consumers::add);
             // Only the broker knows whether a topic has been a parent.
             boolean hasLiteGroups = ResourceNames.isUserTopic(topic, broker.ref())
-                    && snapshot.runtime().supportsDrain()
+                    && snapshot.runtime().isPharos()
                     && !options.ignoredTopics().contains(topic)
                     && lite.find(topic, stored, consumers, blockers, warnings);
             if (options.ignoredTopics().contains(topic)) {

@@ -207,7 +207,7 @@ public final class Drain {
             routes = DrainRoutes.read(broker, snapshot.topics().keySet());
             candidates = snapshot.isReadOnly() ? stopWrite.writableCandidates(members, snapshot) : List.of();
             blockers.addAll(findBlockers(members, snapshot, routes, warnings));
-            if (snapshot.runtime().supportsDrain()) {
+            if (snapshot.runtime().isPharos()) {
                 blockers.addAll(GrpcEndpoints.find(
                         members, broker, options.ignoredEndpoints(), act && snapshot.isReadOnly(), warnings));
             }
@@ -220,7 +220,7 @@ public final class Drain {
         // A restarted name server may know only this broker yet. Stopping writes then would fail every send.
         if (act && !isUndone && (orphans.isEmpty() || options.force()) && moveKeys(snapshot, blockers, warnings)) {
             // Apache RocketMQ rejects send-backs while it is read-only, so its permission changes last.
-            if (!snapshot.isReadOnly() && (snapshot.runtime().supportsDrain() || blockers.isEmpty())) {
+            if (!snapshot.isReadOnly() && (snapshot.runtime().isPharos() || blockers.isEmpty())) {
                 attempt(broker.name(), stopWrite::stopAtBroker, blockers);
             }
             candidates.forEach(address -> attempt(address, () -> stopWrite.stopAtSlave(address), blockers));
@@ -241,10 +241,10 @@ public final class Drain {
     /** Returns whether writes may stop. */
     private boolean moveKeys(BrokerSnapshot snapshot, List<Blocker> blockers, List<String> warnings) {
         int before = blockers.size();
-        if (!snapshot.isReadOnly() && snapshot.runtime().supportsDrain()) {
+        if (!snapshot.isReadOnly() && snapshot.runtime().isPharos()) {
             KeyMoves moves = new KeyMoves(broker.client());
             attempt(broker.name(), () -> moves.leave(broker.name()), blockers);
-        } else if (!snapshot.runtime().supportsDrain() && !hasEndedSlots) {
+        } else if (!snapshot.runtime().isPharos() && !hasEndedSlots) {
             attempt(broker.name(), () -> new KeyMoves(broker.client()).endSlotsAt(broker), blockers);
             hasEndedSlots = blockers.size() == before;
         }
@@ -289,7 +289,7 @@ public final class Drain {
                     broker.name(),
                     0,
                     "brokerPermission allows writes"
-                            + (snapshot.runtime().supportsDrain()
+                            + (snapshot.runtime().isPharos()
                                     ? ""
                                     : "; the drain changes it last, so that send-backs succeed")));
         }
@@ -341,7 +341,7 @@ public final class Drain {
         if (cutoff == null && waiting.isEmpty() && snapshot.indexed() && snapshot.duplicates() > 0) {
             cutoff = snapshot;
         }
-        if (snapshot.runtime().supportsDrain()) {
+        if (snapshot.runtime().isPharos()) {
             retries.refresh();
         }
         blockers.addAll(backlog.find(
@@ -377,7 +377,7 @@ public final class Drain {
             return blockers;
         }
         blockers.addAll(producers.lateProducers());
-        if (!snapshot.runtime().supportsDrain()) {
+        if (!snapshot.runtime().isPharos()) {
             producers.remainingQuiet().ifPresent(blockers::add);
             ConfigAdmin.missingNameServers(broker.client(), snapshot.config())
                     .ifPresent(missing -> blockers.add(Blocker.unchecked("name servers", missing)));

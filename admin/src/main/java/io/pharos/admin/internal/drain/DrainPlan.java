@@ -69,15 +69,15 @@ public record DrainPlan(String broker, List<String> problems, List<String> warni
         SavedMessages.find(broker, config, new ArrayList<>())
                 .forEach(saved -> problems.add(saved.subject() + " " + saved.detail()));
         ConfigAdmin.missingNameServers(broker.client(), config)
-                .ifPresent((broker.runtime().supportsDrain() ? warnings : problems)::add);
+                .ifPresent((broker.runtime().isPharos() ? warnings : problems)::add);
         List<String> ordered = Stream.concat(
                         topics.values().stream().filter(TopicAdmin::isOrdered).map(TopicConfig::name),
-                        (broker.runtime().supportsDrain() ? KeyMoves.readInOrderAt(broker) : OrderedTopics.at(broker))
+                        (broker.runtime().isPharos() ? KeyMoves.readInOrderAt(broker) : OrderedTopics.at(broker))
                                 .stream())
                 .distinct()
                 .toList();
         List<String> uncovered =
-                ordered.isEmpty() ? ordered : new KeyMoves(broker.client()).uncovered(ordered, Set.of(), isForGood);
+                ordered.isEmpty() ? ordered : new KeyMoves(broker.client()).uncovered(ordered, Set.of());
         if (!uncovered.isEmpty()) {
             warnings.add("ordered topics: " + Examples.of(uncovered, MAX_NAMED_TOPICS)
                     + ". Their keys move to other queues, so newer messages can overtake older ones; " + KeyMoves.LIMITS

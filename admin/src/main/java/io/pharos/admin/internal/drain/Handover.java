@@ -17,7 +17,6 @@ import io.pharos.protocol.extension.RemoveTimers;
 import io.pharos.protocol.extension.SkipDelayedMessages;
 import io.pharos.protocol.extension.TimerKey;
 import io.pharos.protocol.internal.pop.ListPopRetries;
-import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.timer.TimerNames;
 import io.pharos.protocol.message.DelayLevels;
 import io.pharos.protocol.message.MessageProperties;
@@ -122,9 +121,9 @@ final class Handover {
             }
         }
         try {
-            if (snapshot.runtime().listsDeferred() && snapshot.runtime().stats().number("timerCongestNum") > 0) {
+            if (snapshot.runtime().isPharos() && snapshot.runtime().stats().number("timerCongestNum") > 0) {
                 moveTimers(snapshot.runtime().nowMillis(), routes, deadline);
-            } else if (!snapshot.runtime().supportsDrain() && producersGone && apacheTimers.scan(snapshot) == 0) {
+            } else if (!snapshot.runtime().isPharos() && producersGone && apacheTimers.scan(snapshot) == 0) {
                 moveApacheTimers(snapshot, routes);
             }
         } catch (AdminException failure) {
@@ -199,16 +198,12 @@ final class Handover {
         String group = TimerNames.homeOf(name, byName.keySet());
         BrokerRef home = group == null ? null : byName.get(group);
         if (home != null
-                && !targetsKnowNames.computeIfAbsent(new BrokerClient(source.client(), home), Handover::knowsNames)) {
-            throw AdminException.rejected(
-                    "broker " + group + " knows no timer names; upgrade it to Pharos 1.5 or later");
+                && !targetsKnowNames.computeIfAbsent(
+                        new BrokerClient(source.client(), home),
+                        target -> target.runtime().isPharos())) {
+            throw AdminException.rejected("broker " + group + " knows no timer names, because it runs Apache RocketMQ");
         }
         return home == null ? List.of() : List.of(home);
-    }
-
-    private static boolean knowsNames(BrokerClient broker) {
-        Build build = broker.runtime().build();
-        return build != null && build.featureLevel() >= TimerNames.FEATURE_LEVEL;
     }
 
     /** The first broker that accepts a timer. */
@@ -456,7 +451,7 @@ final class Handover {
 
     /** Pharos drops the messages before an offset. Apache RocketMQ cannot, so a consumer offset marks them. */
     private void release(BrokerRuntime runtime, DelayQueue queue, long offset) {
-        if (runtime.supportsDrain()) {
+        if (runtime.isPharos()) {
             source.call(new SkipDelayedMessages(queue.level(), offset));
             return;
         }

@@ -30,7 +30,7 @@ final class PendingMessages {
         timers.find(snapshot).ifPresent(blockers::add);
         transactions(snapshot).ifPresent(blockers::add);
         // Pharos never processes the pop checkpoints in a store from Apache RocketMQ. Its offsets cover pop messages.
-        if (!snapshot.runtime().supportsDrain()) {
+        if (!snapshot.runtime().isPharos()) {
             if (snapshot.queues().keySet().stream()
                     .anyMatch(topic ->
                             topic.startsWith(BrokerSnapshot.REVIVE_PREFIX) && hasPopCheckpoint(snapshot, topic))) {
@@ -46,7 +46,7 @@ final class PendingMessages {
     private static Optional<Blocker> transactions(BrokerSnapshot snapshot) {
         long count = 0;
         String detail = " half messages await the transaction check; keep their producers online";
-        if (snapshot.runtime().listsDeferred()) {
+        if (snapshot.runtime().isPharos()) {
             count = snapshot.runtime().openTransactions();
             detail = " open; keep their producers online, or see 'pharos transaction list'";
         } else {

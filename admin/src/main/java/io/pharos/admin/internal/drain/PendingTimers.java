@@ -17,7 +17,7 @@ final class PendingTimers {
     }
 
     Optional<Blocker> find(BrokerSnapshot snapshot) {
-        if (snapshot.runtime().listsDeferred()) {
+        if (snapshot.runtime().isPharos()) {
             long exact = snapshot.runtime().stats().number("timerCongestNum");
             return exact == 0
                     ? Optional.empty()
@@ -36,9 +36,10 @@ final class PendingTimers {
             }
             count = apache.count();
         }
-        String remedy = snapshot.runtime().supportsDrain() ? "they cannot be handed over" : "--handover moves them";
+
         return count == 0
                 ? Optional.empty()
-                : Optional.of(Blocker.of(Blocker.Kind.TIMER, SUBJECT, count, count + " pending; " + remedy));
+                : Optional.of(
+                        Blocker.of(Blocker.Kind.TIMER, SUBJECT, count, count + " pending; --handover moves them"));
     }
 }

@@ -37,7 +37,7 @@ final class PopRetries {
         this.broker = broker;
     }
 
-    /** Reads them again. Apache RocketMQ and Pharos 1.1.0 report none. */
+    /** Reads them again. Apache RocketMQ reports none. */
     void refresh() {
         long now = broker.client().clock().monotonicNanos();
         Map<Retry, Long> current = new LinkedHashMap<>();

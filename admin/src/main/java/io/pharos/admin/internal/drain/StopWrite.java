@@ -61,7 +61,7 @@ public final class StopWrite {
      * stopping its master elects one of them.
      */
     List<String> writableCandidates(Roster members, BrokerSnapshot snapshot) {
-        if (snapshot.runtime().supportsDrain() || !ApacheFeatures.electsMaster(snapshot.config())) {
+        if (snapshot.runtime().isPharos() || !ApacheFeatures.electsMaster(snapshot.config())) {
             return List.of();
         }
         return members.broker(broker.name()).ref().slaves().stream()
@@ -144,7 +144,7 @@ public final class StopWrite {
         return "fence lifted";
     }
 
-    /** Apache RocketMQ and older replicas do not replicate the permission, and would reject sends after their election. */
+    /** Apache RocketMQ does not replicate the permission, so its slave would reject sends after an election. */
     private String resumeSlave(String address) {
         BrokerClient slave = slave(address);
         int permission = slave.permission();

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lag of groups on one broker, as that broker computes it. For Apache RocketMQ and Pharos 1.0.0 it is derived from the offsets.
+ * The lag of groups on one broker, as that broker computes it. For Apache RocketMQ, it is derived from the offsets.
  *
  * @param owed by group
  * @param left by group, the queues of the topics that its online members no longer consume

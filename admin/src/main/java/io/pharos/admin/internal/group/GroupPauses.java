@@ -3,7 +3,6 @@ package io.pharos.admin.internal.group;
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.cluster.ChangeExecutor;
 import io.pharos.admin.internal.cluster.ChangePlan;
-import io.pharos.admin.internal.cluster.KeyValues;
 import io.pharos.admin.internal.cluster.ResourceNames;
 import io.pharos.admin.internal.cluster.Scope;
 import io.pharos.admin.internal.cluster.Sharing;
@@ -17,7 +16,6 @@ import io.pharos.protocol.broker.GroupConfig;
 import io.pharos.protocol.internal.catalog.ChangeTag;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.pause.GroupPause;
-import io.pharos.protocol.internal.replication.Build;
 import java.util.List;
 import java.util.Map;
 
@@ -72,23 +70,17 @@ public record GroupPauses(AdminClient client) {
     }
 
     private static String store(BrokerClient broker, GroupConfig before, boolean paused) {
-        if (!paused && featureLevel(broker) < GroupPause.FEATURE_LEVEL) {
+        if (!broker.runtime().isPharos()) {
+            // Apache RocketMQ 4.9 would ignore the attribute, and 5.x refuses it without a remedy.
+            if (paused) {
+                throw AdminException.rejected("broker " + broker.name()
+                        + " cannot pause a group, because it runs Apache RocketMQ; stop the consumers");
+            }
             return "not paused";
-        }
-        // Apache RocketMQ 4.9 would ignore the attribute, and the others refuse it without a remedy.
-        if (paused && featureLevel(broker) < GroupPause.FEATURE_LEVEL) {
-            throw AdminException.rejected(
-                    "broker " + broker.name()
-                            + " cannot pause a group, because it runs Apache RocketMQ or Pharos before 1.2; upgrade it, or stop the consumers");
         }
         // Also if it seems to change nothing, because an earlier change may still wait for the replicas.
         broker.call(new CreateGroup(before.withAttributes(
                 BrokerClient.attributeEdits(before.attributes(), GroupPause.with(before.attributes(), paused)))));
         return paused ? "paused" : "resumed";
-    }
-
-    private static long featureLevel(BrokerClient broker) {
-        KeyValues stats = broker.runtime().stats();
-        return stats.values().containsKey(Build.LEVEL_KEY) ? stats.number(Build.LEVEL_KEY) : 0;
     }
 }

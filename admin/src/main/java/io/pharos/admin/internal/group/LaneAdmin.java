@@ -235,8 +235,8 @@ public record LaneAdmin(AdminClient client) {
                                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
                             .code()
                     != ResponseCode.SUCCESS) {
-                throw AdminException.rejected("broker " + broker.name()
-                        + " has no lanes, because it runs Apache RocketMQ or Pharos before 1.2; upgrade it");
+                throw AdminException.rejected(
+                        "broker " + broker.name() + " has no lanes, because it runs Apache RocketMQ");
             }
         }
     }

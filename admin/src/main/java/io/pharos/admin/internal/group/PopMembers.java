@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The pop consumers that the replicas of one broker group know. Apache RocketMQ and Pharos 1.1.0 report none. */
+/** The pop consumers that the replicas of one broker group know. Apache RocketMQ reports none. */
 public record PopMembers(
         List<GetPopConsumers.Consumer> consumers,
         List<GetPopConsumers.Held> held,

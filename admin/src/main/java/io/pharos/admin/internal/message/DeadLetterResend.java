@@ -158,8 +158,7 @@ public final class DeadLetterResend {
                         .code()
                 != ResponseCode.SUCCESS) {
             throw AdminException.rejected("broker " + queue.broker().name()
-                    + " cannot resend a selection, because it runs Apache RocketMQ or Pharos before 1.2;"
-                    + " upgrade it, or resend all letters or single ones");
+                    + " cannot resend a selection, because it runs Apache RocketMQ; resend all letters or single ones");
         }
     }
 
@@ -329,7 +328,7 @@ public final class DeadLetterResend {
         } catch (AdminException failure) {
             return "; it stays pending: "
                     + (failure.hasCode(ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
-                            ? "the broker runs Apache RocketMQ or Pharos before 1.2"
+                            ? "the broker runs Apache RocketMQ"
                             : failure.getMessage());
         }
     }

@@ -201,7 +201,7 @@ public final class MessageFinder {
         });
     }
 
-    /** Apache RocketMQ, an older Pharos and a broker without a key index find none. */
+    /** Apache RocketMQ and a broker without a key index find none. */
     private static Stream<MessageRecord> waiting(BrokerClient broker, FindWaitingMessages request) {
         Command response = broker.call(
                 request,

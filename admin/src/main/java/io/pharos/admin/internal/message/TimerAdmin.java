@@ -156,7 +156,7 @@ public final class TimerAdmin {
                     if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
                             && broker.topicsFor(topic).containsKey(topic)) {
                         throw AdminException.rejected(
-                                "broker " + broker.name() + " knows no timer names; upgrade it to Pharos 1.5 or later");
+                                "broker " + broker.name() + " knows no timer names, because it runs Apache RocketMQ");
                     }
                     return response;
                 })

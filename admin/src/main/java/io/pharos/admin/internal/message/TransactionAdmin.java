@@ -97,7 +97,7 @@ public final class TransactionAdmin {
     }
 
     private static void requireSupport(BrokerClient broker) {
-        if (!broker.runtime().listsDeferred()) {
+        if (!broker.runtime().isPharos()) {
             throw AdminException.rejected(
                     broker + " cannot list or end transactions for operators; select other brokers with --broker");
         }

@@ -19,7 +19,6 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Outcome;
 import io.pharos.protocol.broker.GroupConfig;
-import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.lane.LaneSettings;
 import io.pharos.protocol.internal.lite.LiteTopics;
 import io.pharos.protocol.internal.message.TopicType;
@@ -105,13 +104,7 @@ public final class GoingBack {
     }
 
     private GetWayBack.Report own() {
-        return client.find(
-                        broker.ref().address(),
-                        new GetWayBack(),
-                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                        GetWayBack.Report::decode)
-                .orElseThrow(
-                        () -> AdminException.rejected(broker + " runs Pharos before 1.4; upgrade it, or drain it"));
+        return broker.read(new GetWayBack(), GetWayBack.Report::decode);
     }
 
     private Report report(boolean acceptsLosses) {

@@ -2,7 +2,6 @@ package io.pharos.admin.internal.migration;
 
 import io.pharos.admin.internal.cluster.BrokerClient;
 import io.pharos.admin.internal.rpc.AdminException;
-import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.migration.GetMigrationStatus;
 import io.pharos.protocol.internal.migration.MigrationStatus;
 import io.pharos.protocol.internal.migration.TakeOverGroup;
@@ -16,14 +15,7 @@ record PharosReplica(BrokerClient broker) {
     }
 
     MigrationStatus status() {
-        return broker.client()
-                .find(
-                        address(),
-                        new GetMigrationStatus(),
-                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                        MigrationStatus::decode)
-                .orElse(MigrationStatus.of(
-                        MigrationStatus.Stage.NOT_FOLLOWING, "its version cannot migrate; upgrade it"));
+        return broker.read(new GetMigrationStatus(), MigrationStatus::decode);
     }
 
     /** The first status that meets a condition, or the last one at the timeout. */

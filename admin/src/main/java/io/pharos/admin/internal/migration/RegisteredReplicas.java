@@ -63,7 +63,7 @@ record RegisteredReplicas(
     }
 
     private static Kind kind(BrokerClient member) {
-        if (member.runtime().supportsDrain()) {
+        if (member.runtime().isPharos()) {
             return Kind.PHAROS;
         }
         return "SLAVE".equals(member.config().values().get("brokerRole")) ? Kind.APACHE_SLAVE : Kind.APACHE_MASTER;

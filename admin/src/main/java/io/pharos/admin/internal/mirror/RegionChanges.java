@@ -64,9 +64,7 @@ public final class RegionChanges {
             AdminException failure = mirror.failures().get(member);
             // Such a replica would ignore the seal if it became the master.
             if (failure != null && failure.kind() == AdminException.Kind.REJECTED) {
-                throw refusal(
-                        mirror,
-                        member + " has no mirrorRegion, or is of an earlier release; set the key on every replica");
+                throw refusal(mirror, member + " has no mirrorRegion; set the key on every replica");
             }
         }
         client.call(master.getKey(), new SwitchRegion(target, true));
@@ -134,7 +132,7 @@ public final class RegionChanges {
             String problem =
                     master == null ? "it has no master" : master.getValue().problem();
             if (master != null && ActiveRegion.termOf(master.getValue().report().masterEpoch()) <= afterTerm) {
-                problem = "its master is still in the old term; check that the controllers are of this release";
+                problem = "its master is still in the old term";
             }
             if (master != null && problem.isEmpty()) {
                 return new Result(

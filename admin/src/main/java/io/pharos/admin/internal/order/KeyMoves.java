@@ -64,22 +64,11 @@ public final class KeyMoves {
 
     /** Those of some topics whose keys would move without order, if these broker groups joined or any left. */
     public List<String> uncovered(Collection<String> candidates, Set<String> joining) {
-        return uncovered(candidates, joining, true);
-    }
-
-    /** {@code mayRaiseLevel} is false for a change that may be the way back to an earlier release. */
-    public List<String> uncovered(Collection<String> candidates, Set<String> joining, boolean mayRaiseLevel) {
-        SlotSurvey all = SlotSurvey.read(client, null);
-        List<String> ordered = all.ordered(null);
+        List<String> ordered = SlotSurvey.read(client, null).ordered(null);
         return candidates.stream()
                 .distinct()
-                .filter(name ->
-                        !ordered.contains(name) || !isCovered(topic(name), joining, mayRaiseLevel || all.isInUse()))
+                .filter(name -> !ordered.contains(name) || !topic(name).canKeepOrder(joining))
                 .toList();
-    }
-
-    private static boolean isCovered(TopicSlots topic, Set<String> joining, boolean mayRaiseLevel) {
-        return (mayRaiseLevel || topic.isLevelFree()) && topic.canKeepOrder(joining);
     }
 
     /** Whether a change of a topic's queues keeps the order of its keys. */
@@ -109,13 +98,12 @@ public final class KeyMoves {
     /** Says what it would mean if some broker groups got the keys of some topics, or gave up their own. Changes nothing. */
     public void preview(Collection<String> topics, Limits after) {
         SlotSurvey all = SlotSurvey.readIfPossible(client);
-        boolean mayUseSlots = after.intent() != Intent.RESTART || all.isInUse();
         preview(
                 all,
                 all.ordered(null).stream()
                         .filter(topics::contains)
                         .map(this::topic)
-                        .filter(topic -> isCovered(topic, after.queues().keySet(), mayUseSlots))
+                        .filter(topic -> topic.canKeepOrder(after.queues().keySet()))
                         .toList(),
                 after);
     }
@@ -128,7 +116,7 @@ public final class KeyMoves {
     /** As {@link #fix} before a group leaves, and says what the move means. */
     private List<TopicSlots> prepareLeave(Limits leave, Predicate<TopicSlots> isAffected) {
         SlotSurvey all = SlotSurvey.read(client, null);
-        List<TopicSlots> fixed = fix(all, null, isAffected, Set.of(), leave.intent() != Intent.RESTART);
+        List<TopicSlots> fixed = fix(all, null, isAffected, Set.of());
         preview(all, fixed, leave);
         return fixed;
     }
@@ -138,13 +126,8 @@ public final class KeyMoves {
      * Returns those that have slots.
      */
     private List<TopicSlots> fix(
-            SlotSurvey all,
-            @Nullable String only,
-            Predicate<TopicSlots> isAffected,
-            Set<String> joining,
-            boolean mayRaiseLevel) {
+            SlotSurvey all, @Nullable String only, Predicate<TopicSlots> isAffected, Set<String> joining) {
         List<String> ordered = all.ordered(only);
-        boolean mayUseSlots = mayRaiseLevel || all.isInUse();
         List<TopicSlots> fixed = new ArrayList<>();
         for (String name : all.topics(only, status -> all.needsOrder(status) || status.deduplicates())) {
             TopicSlots topic = topic(name);
@@ -152,8 +135,8 @@ public final class KeyMoves {
                 continue;
             }
             if (!ordered.contains(name)) {
-                announce(topic, joining, mayUseSlots);
-            } else if (fixOrWarn(topic, joining, mayUseSlots)) {
+                announce(topic, joining);
+            } else if (fixOrWarn(topic, joining)) {
                 fixed.add(topic);
             }
         }
@@ -161,9 +144,9 @@ public final class KeyMoves {
     }
 
     /** Deduplication follows the keys of a topic without slots too. A command goes on without that. */
-    private void announce(TopicSlots topic, Set<String> joining, boolean mayUseSlots) {
+    private void announce(TopicSlots topic, Set<String> joining) {
         try {
-            if ((mayUseSlots || topic.isLevelFree()) && findings.isFirstLookAt(topic.name())) {
+            if (findings.isFirstLookAt(topic.name())) {
                 topic.announceMove(joining);
             }
         } catch (AdminException | TopicSlots.OrderUnavailable failure) {
@@ -172,10 +155,10 @@ public final class KeyMoves {
         }
     }
 
-    private boolean fixOrWarn(TopicSlots topic, Set<String> joining, boolean mayUseSlots) {
+    private boolean fixOrWarn(TopicSlots topic, Set<String> joining) {
         String reason = LIMITS;
         try {
-            if (isCovered(topic, joining, mayUseSlots)) {
+            if (topic.canKeepOrder(joining)) {
                 topic.fix(joining);
                 return true;
             }
@@ -305,7 +288,7 @@ public final class KeyMoves {
         running.retainAll(all.brokers());
         Limits leave = Limits.of(running, 0);
         try {
-            List<TopicSlots> topics = fix(all, only, topic -> topic.needsMoveFrom(brokers), Set.of(), false);
+            List<TopicSlots> topics = fix(all, only, topic -> topic.needsMoveFrom(brokers), Set.of());
             if (!running.isEmpty()) {
                 preview(all, topics, Limits.of(brokers, 0));
             }
@@ -388,7 +371,7 @@ public final class KeyMoves {
         try {
             SlotSurvey all = SlotSurvey.readIfPossible(client);
             warnOfApache(all, brokers, only);
-            topics = fix(all, only, topic -> topic.needsMoveTo(brokers), Set.of(), false);
+            topics = fix(all, only, topic -> topic.needsMoveTo(brokers), Set.of());
             Limits opened = Limits.of(brokers, Limits.UNLIMITED);
             preview(all, topics, opened);
             // The masters must know before the route changes that a command does it.
@@ -461,7 +444,7 @@ public final class KeyMoves {
     private <T> T around(@Nullable String only, Predicate<TopicSlots> isAffected, Limits after, Supplier<T> change) {
         Set<String> brokers = after.queues().keySet();
         SlotSurvey all = SlotSurvey.read(client, null);
-        List<TopicSlots> topics = fix(all, only, isAffected, brokers, true);
+        List<TopicSlots> topics = fix(all, only, isAffected, brokers);
         preview(all, topics, after);
         await(topics, after, Goal.UNUSED);
         T result = change.get();
@@ -490,7 +473,7 @@ public final class KeyMoves {
         if (topic.routedQueues().isEmpty() || !topic.canKeepOrder(Set.of())) {
             throw AdminException.rejected(
                     "the keys of topic " + name
-                            + " cannot move in order; it needs a writable queue, Pharos 1.3 on all its brokers, and no entry in ORDER_TOPIC_CONFIG");
+                            + " cannot move in order; it needs a writable queue, Pharos on all its brokers, and no entry in ORDER_TOPIC_CONFIG");
         }
         try {
             topic.fix(Set.of());

@@ -107,9 +107,4 @@ record SlotSurvey(Map<BrokerClient, List<GetSlots.Status>> reports) {
                 .forEach(status -> found.put(broker, status)));
         return found;
     }
-
-    /** Whether any topic has had slots, so that a move raises no feature level that is not in use already. */
-    boolean isInUse() {
-        return !topics(null, status -> status.slots().version() > 0).isEmpty();
-    }
 }

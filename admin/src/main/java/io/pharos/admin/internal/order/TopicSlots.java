@@ -70,7 +70,7 @@ final class TopicSlots {
     /** The masters that know slots. */
     private Map<BrokerClient, GetSlots.Status> brokers = Map.of();
 
-    /** The masters that run Apache RocketMQ or an earlier release. */
+    /** The masters that run Apache RocketMQ. */
     private Set<String> unable = Set.of();
 
     private TopicRoute route = Route.MISSING.source();
@@ -209,12 +209,7 @@ final class TopicSlots {
                                 .anyMatch(broker -> brokers.contains(broker) && !routed.containsKey(broker));
     }
 
-    /** See {@link GetSlots.Status}. */
-    boolean isLevelFree() {
-        return statuses().allMatch(GetSlots.Status::isLevelFree);
-    }
-
-    /** Whether a group that has slots now runs Apache RocketMQ or an earlier release. */
+    /** Whether a group that has slots now runs Apache RocketMQ. */
     boolean hasOwnerWithoutSlots() {
         return !Collections.disjoint(unable, slots().owners());
     }
@@ -330,10 +325,7 @@ final class TopicSlots {
 
     WantedSlots wanted(Limits limits) {
         Map<String, QueueOffer> offers = new HashMap<>();
-        brokers.forEach((broker, status) -> offers.put(
-                broker.name(),
-                requireNonNullElse(
-                        status.offer(), QueueOffer.unknown(status.producers().contains(GetSlots.Placement.ROUTE)))));
+        brokers.forEach((broker, status) -> offers.put(broker.name(), requireNonNull(status.offer())));
         offers.keySet().retainAll(running());
         SlotMove.Kind last = current()
                 .flatMap(status -> Stream.ofNullable(status.kind()))
@@ -383,7 +375,7 @@ final class TopicSlots {
         if (!limits.admit(slots())) {
             usedNanos = client.clock().monotonicNanos();
         }
-        List<BrokerClient> leaders = leaders();
+        int masters = running().size();
         List<Outcome> failures = send(limits);
         refresh();
         if (!slots().isFixed()) {
@@ -391,14 +383,9 @@ final class TopicSlots {
         }
         WantedSlots wanted = wanted(limits);
         Optional<SlotMove> next = wanted.next(client.clock().wallMillis());
-        if (!leaders.isEmpty() && failures.size() == leaders.size() && next.isPresent()) {
+        if (!failures.isEmpty() && failures.size() == masters && next.isPresent()) {
             throw AdminException.rejected("the keys of topic " + topic + " have not moved: "
-                    + failures.get(0).detail());
-        }
-        if (leaders.isEmpty() && next.isPresent() && isAtLeast(GetSlots.Phase.SETTLED)) {
-            // The masters of Pharos 1.3.0 finish a move, but begin none.
-            begin(next.get(), Set.of());
-            return false;
+                    + failures.getFirst().detail());
         }
         boolean hasLeft = limits.admit(slots());
         if (next.isEmpty()
@@ -437,15 +424,9 @@ final class TopicSlots {
                 client, brokers.keySet(), broker -> broker.config().number("permissionGraceSeconds"));
     }
 
-    private List<BrokerClient> leaders() {
-        return holders(Set.of())
-                .filter(broker -> requireNonNull(brokers.get(broker)).offer() != null)
-                .toList();
-    }
-
     /** Passes limits on to the masters, and returns the failures. */
     List<Outcome> send(Limits limits) {
-        return client.gather(leaders(), broker -> broker.call(LimitSlots.of(topic, limits)))
+        return client.gather(holders(Set.of()).toList(), broker -> broker.call(LimitSlots.of(topic, limits)))
                 .failures();
     }
 
@@ -541,7 +522,7 @@ final class TopicSlots {
             if (!raised.isEmpty()) {
                 client.warn("placing the keys of topic " + topic + " raises the feature level of "
                         + String.join(", ", raised) + " to " + Slots.FEATURE_LEVEL
-                        + ", so Pharos 1.2 can no longer run there; see docs/operations/upgrade.md");
+                        + "; see docs/operations/upgrade.md");
             }
         }
     }

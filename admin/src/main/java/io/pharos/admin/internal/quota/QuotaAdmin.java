@@ -184,6 +184,6 @@ public final class QuotaAdmin {
     }
 
     public static AdminException unsupported(BrokerClient broker) {
-        return AdminException.rejected(broker.name() + " does not support quotas; it needs a current Pharos broker");
+        return AdminException.rejected(broker.name() + " does not support quotas, because it runs Apache RocketMQ");
     }
 }

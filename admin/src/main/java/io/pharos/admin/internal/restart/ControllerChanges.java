@@ -12,7 +12,6 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.ChangeController;
 import io.pharos.protocol.internal.controller.ReplicaHeartbeat;
-import io.pharos.protocol.internal.replication.Build;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -97,13 +96,13 @@ public final class ControllerChanges {
     }
 
     private Optional<Refusal> change(ChangeController request) {
-        List<String> old = admin.voters(members().values()).stream()
+        List<String> apache = admin.voters(members().values()).stream()
                 .filter(voter -> voter.role() != ControllerAdmin.Role.FAILED && voter.build() == null)
                 .map(Voter::address)
                 .toList();
-        if (!old.isEmpty()) {
+        if (!apache.isEmpty()) {
             return Refusal.always(
-                    "the controllers " + old + " are too old for this; upgrade them with 'pharos restart'");
+                    "the controllers " + apache + " run Apache RocketMQ, which cannot change its controllers");
         }
         try {
             client.call(admin.leader(List.copyOf(known)), request);
@@ -127,11 +126,7 @@ public final class ControllerChanges {
                     if (replica.up()
                             && !group.controllers().isEmpty()
                             && !requireNonNull(replica.report()).controllers().equals(members)) {
-                        return Build.UNREPORTED.equals(replica.build())
-                                ? Refusal.always("the controllers have changed, but broker " + replica.address()
-                                        + " is too old to learn that; upgrade it")
-                                : Refusal.forNow(
-                                        "broker " + replica.address() + " has not learned the new controllers");
+                        return Refusal.forNow("broker " + replica.address() + " has not learned the new controllers");
                     }
                 }
             }

@@ -179,14 +179,10 @@ public record NameServerChanges(AdminClient client, Waiter waiter) {
                         + " is down and keeps its peers; repeat this command if it returns");
                 continue;
             }
-            try {
-                client.call(
-                        address,
-                        new UpdateNamesrvConfig(KeyValues.encode(Map.of(PEERS_KEY, String.join(";", nameServers)))));
-            } catch (AdminException failure) {
-                throw AdminException.rejected(
-                        failure.getMessage() + ". A name server of an older release must be upgraded first");
-            }
+
+            client.call(
+                    address,
+                    new UpdateNamesrvConfig(KeyValues.encode(Map.of(PEERS_KEY, String.join(";", nameServers)))));
         }
     }
 

@@ -262,7 +262,8 @@ public final class RollingRestart {
         if (action != null) {
             stopping.perform(action, server);
         }
-        // An unresponsive server, or an older name server, has not identified its run. The command's exit code must do,
+        // An unresponsive server, or a name server of Apache RocketMQ, has not identified its run. The command's exit
+        // code must do,
         // or else a gap in the name server's responses.
         boolean unidentified = before.equals(Runs.UNKNOWN) || before.equals(Runs.DOWN);
         AtomicBoolean stopped = new AtomicBoolean(unidentified && action != null);

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /**
  * A namespace of the name servers' key-value store, written to and read from a majority. A reader therefore sees every
- * completed write. All releases have these requests.
+ * completed write.
  */
 final class SharedTable {
     private final AdminClient client;

@@ -6,17 +6,13 @@ import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.protocol.internal.lifetime.TimeToLive;
 import io.pharos.protocol.internal.lifetime.TopicHold;
 import io.pharos.protocol.route.TopicConfig;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks each broker before a topic gets a time to live or a hold. A change that failed on an old broker would still raise the
- * feature level of the others, which ends their way back.
- */
+/** Checks each broker before a topic gets a time to live or a hold, so that no broker gets the change if one runs Apache RocketMQ. */
 public final class LifetimeLevel {
     private LifetimeLevel() {}
 
-    /** Throws if the change needs a newer broker. A caller that may not read the broker's build leaves the refusal to it. */
+    /** Throws if the broker lacks what the change needs. If the caller may not query the broker, the broker itself refuses the change. */
     public static void check(BrokerClient broker, @Nullable TopicConfig before, TopicConfig after) {
         try {
             if (isNeeded(after) && !isNeeded(before)) {
@@ -30,11 +26,9 @@ public final class LifetimeLevel {
     }
 
     static void check(String broker, BrokerRuntime runtime, String topic) {
-        if (Optional.ofNullable(runtime.build())
-                .filter(build -> build.featureLevel() >= TimeToLive.FEATURE_LEVEL)
-                .isEmpty()) {
+        if (!runtime.isPharos()) {
             throw AdminException.rejected("nothing was changed, because topic " + topic
-                    + " can expire or keep messages only on Pharos 1.5 or later; upgrade " + broker + " first");
+                    + " can expire or keep messages only on Pharos, and " + broker + " runs Apache RocketMQ");
         }
     }
 

@@ -35,7 +35,7 @@ public final class StorageAdmin {
         }
     }
 
-    /** Empty for Apache RocketMQ and for older brokers. */
+    /** Empty for Apache RocketMQ. */
     public static Optional<StorageStatus> read(BrokerClient broker, @Nullable String topic, int maxTopics) {
         return broker.client()
                 .find(
@@ -48,7 +48,7 @@ public final class StorageAdmin {
     private static StorageStatus require(BrokerClient broker, @Nullable String topic, int maxTopics) {
         return read(broker, topic, maxTopics)
                 .orElseThrow(() -> AdminException.rejected(
-                        broker.name() + " does not report its storage; it needs a current Pharos broker"));
+                        broker.name() + " does not report its storage, because it runs Apache RocketMQ"));
     }
 
     /** What an operator who retires a broker must know about its tiered storage; empty if the local disk has every message. */

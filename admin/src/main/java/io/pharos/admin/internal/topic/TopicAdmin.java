@@ -393,7 +393,7 @@ public final class TopicAdmin {
         if (!change.attributes().containsKey(ReserveTime.ATTRIBUTE)) {
             return "";
         }
-        if (!broker.runtime().supportsDrain()) {
+        if (!broker.runtime().isPharos()) {
             return "; Apache RocketMQ applies reserve.time only to its own tiered store";
         }
         long hours = ReserveTime.hoursOf(topic);

@@ -125,7 +125,7 @@ public final class TopicExtension {
                 .removeIf(group -> !group.consumeMessageOrderly()
                         && group.attributes().isEmpty()
                         && !named.contains(group.name()));
-        if (!groups.isEmpty() && target.runtime().supportsDrain()) {
+        if (!groups.isEmpty() && target.runtime().isPharos()) {
             groups.keySet().removeAll(target.groups().keySet());
             groups.values().stream()
                     .sorted(Comparator.comparing(group -> !named.contains(group.name())))

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Reads and writes what applications have declared for a topic. Apache RocketMQ and Pharos before 1.4 keep nothing. */
+/** Reads and writes what applications have declared for a topic. Apache RocketMQ keeps nothing. */
 public final class TopicRecords {
     private TopicRecords() {}
 

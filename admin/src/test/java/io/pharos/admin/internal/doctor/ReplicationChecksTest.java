@@ -64,9 +64,9 @@ class ReplicationChecksTest {
     @Test
     void replicaThatIsTooOldIsNamedBeforeAndAfterTheLevelRises() {
         List<Replica> replicas = List.of(
-                replica(1, Role.MASTER, 0, null, new Build("new", 2), null),
-                replica(2, Role.SLAVE, 0, null, Build.UNREPORTED, null));
-        Map.of(1, "cannot use the features of level 2", 2, "is never elected").forEach((level, consequence) -> {
+                replica(1, Role.MASTER, 0, null, new Build("new", 9), null),
+                replica(2, Role.SLAVE, 0, null, new Build("old", 8), null));
+        Map.of(8, "cannot use the features of level 9", 9, "is never elected").forEach((level, consequence) -> {
             BrokerGroup group = new BrokerGroup("c", "b", List.of(), null, null, null, replicas, level, List.of());
             assertThat(ReplicationChecks.examine(List.of(group), List.of(), address -> false))
                     .singleElement()

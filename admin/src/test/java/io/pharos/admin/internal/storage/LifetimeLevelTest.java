@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pharos.admin.internal.cluster.BrokerRuntime;
 import io.pharos.admin.internal.cluster.KeyValues;
-import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,14 +15,16 @@ class LifetimeLevelTest {
         LifetimeLevel.check("b", new BrokerRuntime(new KeyValues("b", new TreeMap<>(runtime))), "codes");
     }
 
-    private static Map<String, String> pharos(int level) {
-        return Map.of(RuntimeKeys.ENFORCED_PERMISSION, "6", Build.VERSION_KEY, "1", Build.LEVEL_KEY, "" + level);
+    @Test
+    void apacheRocketMqIsRefused() {
+        assertThatThrownBy(() -> check(Map.of()))
+                .hasMessageContainingAll("nothing was changed", "b runs Apache RocketMQ");
     }
 
+    /** A user without a right on the cluster gets statistics without the version. */
     @Test
-    void olderReleaseAndApacheRocketMqAreRefused() {
-        assertThatCode(() -> check(pharos(8))).doesNotThrowAnyException();
-        assertThatThrownBy(() -> check(pharos(7))).hasMessageContainingAll("nothing was changed", "upgrade b first");
-        assertThatThrownBy(() -> check(Map.of())).hasMessageContaining("upgrade b first");
+    void pharosIsAcceptedWithoutItsVersion() {
+        assertThatCode(() -> check(Map.of(RuntimeKeys.ENFORCED_PERMISSION, "6")))
+                .doesNotThrowAnyException();
     }
 }

@@ -590,7 +590,7 @@ class KeyMovesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void fenceRaisesTheFeatureLevelOnlyOnAStoreWithoutAnEarlierRelease(boolean isOlder) throws Exception {
+    void fenceKeepsOrderOnAStoreOfAnyRelease(boolean isOlder) throws Exception {
         start("-q 1");
         brokers.values().forEach(broker -> broker.commit("billing", "orders", 0, 0));
         if (isOlder) {
@@ -601,8 +601,8 @@ class KeyMovesTest {
 
         String warnings = cluster.expect(0, "fence set broker-a -y").err();
 
-        assertThat(warnings.contains("overtake")).as(warnings).isEqualTo(isOlder);
-        assertThat(slots().routeText()).isEqualTo(isOlder ? "" : "broker-b:1");
+        assertThat(warnings).doesNotContain("overtake");
+        assertThat(slots().routeText()).isEqualTo("broker-b:1");
     }
 
     @Test

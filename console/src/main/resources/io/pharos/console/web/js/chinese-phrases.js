@@ -808,7 +808,6 @@ export const chinesePhrases = {
     "{name} pending": "{0} 条待投递",
     "{name} pending, including retries": "{0} 条待投递，包括重试消息",
     "--handover moves them": "可用 --handover 转移",
-    "they cannot be handed over": "它们无法转移",
     "{name} left to verify": "还有 {0} 条待核实",
     "popped messages may still be redelivered": "已 Pop 的消息仍可能被重新投递",
     "the broker does not report the messages that this feature holds": "该 Broker 不报告此功能所持有的消息",

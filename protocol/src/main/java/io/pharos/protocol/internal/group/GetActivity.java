@@ -6,12 +6,11 @@ import io.pharos.protocol.internal.mapping.HeaderRequest;
 import io.pharos.protocol.internal.mapping.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * GET_ACTIVITY (31262): the counters and the lag of all groups and topics of applications. An extension.
  *
- * <p>Responses: 0 with a JSON {@link Answer}; 3 from Apache RocketMQ and Pharos before 1.4.
+ * <p>Responses: 0 with a JSON {@link Answer}; 3 from Apache RocketMQ.
  */
 public record GetActivity() implements HeaderRequest {
     public static final RequestSpec<GetActivity> SPEC = HeaderMapper.spec(31_262, "GET_ACTIVITY", GetActivity.class);
@@ -40,7 +39,7 @@ public record GetActivity() implements HeaderRequest {
      * @param produced 0 for a group
      * @param failures the deliveries that ended in a retry or in a dead letter
      * @param ageMillis that of the oldest unconsumed message; 0 without lag
-     * @param finished the delivered messages that are no longer owed; null from Pharos 1.4
+     * @param finished the delivered messages that are no longer owed
      */
     public record Row(
             String name,
@@ -51,10 +50,5 @@ public record GetActivity() implements HeaderRequest {
             long deadLetters,
             long lag,
             long ageMillis,
-            @Nullable Long finished) {
-        /** The deliveries stand in for the finished messages of an earlier release. */
-        public long consumed() {
-            return finished == null ? delivered : finished;
-        }
-    }
+            long finished) {}
 }

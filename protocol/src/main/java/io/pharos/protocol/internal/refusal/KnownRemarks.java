@@ -11,9 +11,7 @@ public final class KnownRemarks {
     private KnownRemarks() {}
 
     static @Nullable RefusalCause causeOf(int code, String remark) {
-        if (code == ResponseCode.MESSAGE_ILLEGAL) {
-            return remark.contains("timerMaxDelaySec") ? RefusalCause.DELAY_TOO_LONG : null;
-        } else if (code != ResponseCode.NO_PERMISSION) {
+        if (code != ResponseCode.NO_PERMISSION) {
             return null;
         } else if (remark.contains("has no permission to access")) {
             return RefusalCause.MISSING_RIGHT;

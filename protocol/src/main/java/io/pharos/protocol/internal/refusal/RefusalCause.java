@@ -29,7 +29,7 @@ public enum RefusalCause {
         return new RequestFailed(code, remark, field);
     }
 
-    /** The cause of a response, also one of Apache RocketMQ or of an earlier release; null for any other. */
+    /** The cause of a response, also one of Apache RocketMQ; null for any other. */
     public static @Nullable RefusalCause of(int code, ExtFields fields, @Nullable String remark) {
         return Stream.of(values())
                 .filter(cause -> cause.code == code && fields.get(cause.field) != null)

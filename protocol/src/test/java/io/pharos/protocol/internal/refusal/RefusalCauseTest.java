@@ -22,10 +22,9 @@ class RefusalCauseTest {
         "16, User:shop is not found., UNAUTHENTICATED",
         "16, check signature failed., UNAUTHENTICATED",
         "16, the topic[orders] pulling message is forbidden,",
-        "13, the timer message is illegal: timerMaxDelaySec is 60, DELAY_TOO_LONG",
         "1, User:shop has no permission to access Topic:orders,"
     })
-    void remarksOfOtherReleasesAreUnderstood(int code, String remark, RefusalCause cause) {
+    void remarksOfApacheRocketMqAreUnderstood(int code, String remark, RefusalCause cause) {
         assertThat(RefusalCause.of(code, ExtFields.EMPTY, remark)).isEqualTo(cause);
     }
 }

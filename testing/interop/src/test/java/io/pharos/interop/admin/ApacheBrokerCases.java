@@ -178,8 +178,7 @@ abstract class ApacheBrokerCases {
                 () -> admin.groups().planSkip("oncall", topic, "apache", 0),
                 () -> admin.groups().planDropDeadLetters("oncall", List.of("first")),
                 () -> admin.groups().planForget("oncall", topic))) {
-            assertThatThrownBy(repair::run)
-                    .hasMessageContainingAll("broker apache cannot", "it runs Apache RocketMQ or Pharos 1.0.0");
+            assertThatThrownBy(repair::run).hasMessageContainingAll("broker apache cannot", "it runs Apache RocketMQ");
         }
         admin.groups().delete("oncall");
         admin.topics().delete(topic);
