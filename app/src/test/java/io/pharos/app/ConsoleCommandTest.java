@@ -202,7 +202,7 @@ class ConsoleCommandTest {
         assertThat(run(input.getBytes(encoding), "console add-user ann --users " + file))
                 .isZero();
 
-        assertThat(new Logins(UsersFile.open(file), Clock.system()).login("ann", "上海 password", "here"))
+        assertThat(new Logins(UsersFile.open(file), null, Clock.system()).login("ann", "上海 password", "here"))
                 .isPresent();
     }
 

@@ -48,12 +48,6 @@ public record WatcherSettings(
                 null);
     }
 
-    /** The same settings with this credential. */
-    public WatcherSettings signedWith(Credential signer) {
-        return new WatcherSettings(
-                nameServers, callTimeout, keepAlive, pollInterval, roundsToRetry, reconnectDelay, signer);
-    }
-
     /** The request, signed if there is a credential. */
     Request outgoing(Request request) {
         return credential == null ? request : new SignedRequest(request, credential);

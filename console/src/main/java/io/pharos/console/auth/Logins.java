@@ -58,10 +58,6 @@ public final class Logins {
         private static final long serialVersionUID = 1;
     }
 
-    public Logins(@Nullable UsersFile users, Clock clock) {
-        this(users, null, clock);
-    }
-
     public Logins(@Nullable UsersFile users, @Nullable ClusterUsers cluster, Clock clock) {
         this.users = users;
         this.cluster = cluster;

@@ -29,7 +29,7 @@ class LoginsTest {
     void open(@TempDir Path directory) throws Exception {
         file = Files.writeString(
                 directory.resolve("users"), "\uFEFF# staff\r\n\r\n ann : Operator : " + HASH + " \r\n");
-        sessions = new Logins(UsersFile.open(file), clock);
+        sessions = new Logins(UsersFile.open(file), null, clock);
     }
 
     @Test

@@ -14,17 +14,20 @@ import static io.pharos.nameserver.handler.HandlerFixture.without;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.nameserver.handler.RegistrationObserver.Outcome;
+import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.BodyCrc;
 import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.namesrv.PutKvConfig;
 import io.pharos.protocol.namesrv.RegisterBroker;
+import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.server.access.Who;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -94,11 +97,11 @@ class RegisterBrokerHandlerTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void everyBodyEncodingIsRecognized() {
         RegisterBroker request = master("a");
         byte[] deflated = RegistrationCodec.encodeDeflated(registration(topics("deflated")), false);
-        byte[] legacy = RegistrationCodec.encodeLegacy(registration(topics("legacy")));
+        Registration bare = registration(topics("legacy"));
+        byte[] legacy = new TopicTable(bare.dataVersion(), new TreeMap<>(bare.topics()), new TreeMap<>()).encode();
 
         server.register(withBody(request, true, 0, deflated));
         assertThat(server.routes.topics()).containsExactly("deflated");

@@ -1,10 +1,12 @@
 package io.pharos.nameserver.route;
 
+import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.route.Registration;
 import io.pharos.protocol.route.RegistrationCodec;
 import io.pharos.protocol.route.RegistrationDecoder;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * A registration as it comes off the wire.
@@ -30,12 +32,13 @@ record WireBody(Form form, ByteBuffer bytes) {
      *
      * @param millis the timestamp that an Apache RocketMQ broker puts into the plain form
      */
-    @SuppressWarnings("deprecation")
     static WireBody of(Form form, Registration registration, long millis) {
         byte[] bytes = switch (form) {
             case PLAIN -> RegistrationCodec.encodePlain(registration, millis);
             case DEFLATED, DEFLATED_UNSAID -> RegistrationCodec.encodeDeflated(registration, true);
-            case BARE -> RegistrationCodec.encodeLegacy(registration);
+            case BARE ->
+                new TopicTable(registration.dataVersion(), new TreeMap<>(registration.topics()), new TreeMap<>())
+                        .encode();
         };
         return new WireBody(form, ByteBuffer.wrap(bytes));
     }

@@ -1,8 +1,6 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.mapping.Field;
-import java.nio.ByteBuffer;
 
 /**
  * Counter statistics: the response to VIEW_BROKER_STATS_DATA (315). Source: Apache RocketMQ's {@code BrokerStatsData}.
@@ -18,15 +16,6 @@ public record BrokerStats(
 
     public byte[] encode() {
         return ApacheJson.MAPPER.encode(this);
-    }
-
-    /**
-     * Decodes a body. Missing values are 0.
-     *
-     * @throws RequestFailed if the body is malformed
-     */
-    public static BrokerStats decode(ByteBuffer body) {
-        return ApacheJson.MAPPER.decode("broker stats", body, BrokerStats.class);
     }
 
     /**

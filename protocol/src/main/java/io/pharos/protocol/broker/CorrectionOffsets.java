@@ -1,8 +1,6 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.internal.mapping.Field;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,14 +19,5 @@ public record CorrectionOffsets(@Field("correctionOffsets") SortedMap<Integer, L
 
     public byte[] encode() {
         return ApacheJson.MAPPER.encode(this);
-    }
-
-    /**
-     * Decodes a body.
-     *
-     * @throws RequestFailed if the body is malformed
-     */
-    public static CorrectionOffsets decode(ByteBuffer body) {
-        return ApacheJson.MAPPER.decode("correction offsets", body, CorrectionOffsets.class);
     }
 }

@@ -1,6 +1,5 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderFields;
@@ -25,10 +24,5 @@ public record GetEarliestMsgStoretime(
      *
      * @param timestamp wall-clock milliseconds; -1 when the queue has no message
      */
-    public record Answer(long timestamp) implements HeaderFields {
-        /** Decodes the response header. Throws if a field is missing. */
-        public static Answer from(ExtFields ext) {
-            return HeaderMapper.decode("GET_EARLIEST_MSG_STORETIME response", ext, Answer.class);
-        }
-    }
+    public record Answer(long timestamp) implements HeaderFields {}
 }

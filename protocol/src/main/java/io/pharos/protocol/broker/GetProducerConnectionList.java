@@ -4,7 +4,6 @@ import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -37,10 +36,6 @@ public record GetProducerConnectionList(String producerGroup) implements HeaderR
 
         public byte[] encode() {
             return ApacheJson.MAPPER.encode(this);
-        }
-
-        public static Answer decode(ByteBuffer body) {
-            return ApacheJson.MAPPER.decode("producer connections", body, Answer.class);
         }
     }
 }

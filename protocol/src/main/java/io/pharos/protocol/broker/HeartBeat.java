@@ -1,11 +1,9 @@
 package io.pharos.protocol.broker;
 
-import io.pharos.protocol.frame.Command;
 import io.pharos.protocol.frame.Request;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderFields;
-import io.pharos.protocol.internal.mapping.HeaderMapper;
 import java.nio.ByteBuffer;
 
 /**
@@ -39,11 +37,5 @@ public record HeartBeat(ByteBuffer body) implements Request {
     public record Answer(
             @Field("IS_SUPPORT_HEART_BEAT_V2") boolean supportsSecondVersion,
             @Field("IS_SUB_CHANGE") boolean subscriptionsChanged)
-            implements HeaderFields {
-
-        /** Decodes the response header. */
-        public static Answer from(Command response) {
-            return HeaderMapper.decode("response to HEART_BEAT", response.ext(), Answer.class);
-        }
-    }
+            implements HeaderFields {}
 }

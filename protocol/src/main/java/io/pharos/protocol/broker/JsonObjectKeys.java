@@ -1,7 +1,6 @@
 package io.pharos.protocol.broker;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.json.Json;
@@ -10,8 +9,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Reads and writes maps with non-string keys in the dialect of Apache RocketMQ's JSON library. Object keys are
@@ -39,16 +36,6 @@ public final class JsonObjectKeys {
         void write(JsonGenerator json, T value) throws IOException;
     }
 
-    /**
-     * Reads a value, which is the current token.
-     *
-     * @param <T> the value type
-     */
-    @FunctionalInterface
-    public interface Parse<T> {
-        T read(JsonParser json) throws IOException;
-    }
-
     /** Writes a map as a JSON value, in its iteration order. */
     public static <K, V> void write(JsonGenerator json, Map<K, V> map, Part<? super K> key, Part<? super V> value)
             throws IOException {
@@ -63,24 +50,6 @@ public final class JsonObjectKeys {
             }
             text.writeRaw(map.isEmpty() ? "{}" : "}");
         }));
-    }
-
-    /** Writes a map of numbers to numbers, with bare keys. */
-    public static void writeBareNumbers(JsonGenerator json, Map<Integer, Long> map) throws IOException {
-        write(json, map, JsonGenerator::writeNumber, JsonGenerator::writeNumber);
-    }
-
-    /** Reads a map of numbers to numbers, whose keys may be quoted or not. */
-    public static SortedMap<Integer, Long> readBareNumbers(String what, JsonParser json) throws IOException {
-        SortedMap<Integer, Long> map = new TreeMap<>();
-        Json.object(what, json, (name, value) -> {
-            long key = Json.parse(what, name);
-            if (key != (int) key) {
-                throw Json.refused(what, key + " does not fit into 32 bits");
-            }
-            map.put((int) key, Json.number(what, value));
-        });
-        return map;
     }
 
     /**

@@ -4,7 +4,6 @@ import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderMapper;
 import io.pharos.protocol.internal.mapping.HeaderRequest;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +34,6 @@ public record QuerySubscriptionByConsumer(
 
         public byte[] encode() {
             return ApacheJson.MAPPER.encode(this);
-        }
-
-        public static Answer decode(ByteBuffer body) {
-            return ApacheJson.MAPPER.decode("subscription of a group", body, Answer.class);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.pharos.protocol.extension;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.pharos.protocol.frame.Quoted;
@@ -9,7 +8,6 @@ import io.pharos.protocol.json.Json;
 import io.pharos.protocol.route.Names;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +35,6 @@ public record SeenBroker(String cluster, String brokerName, long brokerId, Strin
     @Override
     public int compareTo(SeenBroker other) {
         return ORDER.compare(this, other);
-    }
-
-    static void write(JsonGenerator json, Collection<SeenBroker> brokers) throws IOException {
-        JsonMapper.LENIENT.write(brokers, json);
     }
 
     static List<SeenBroker> read(String what, JsonParser json) throws IOException {

@@ -1,6 +1,5 @@
 package io.pharos.protocol.extension;
 
-import io.pharos.protocol.frame.ExtFields;
 import io.pharos.protocol.frame.RequestSpec;
 import io.pharos.protocol.internal.mapping.Field;
 import io.pharos.protocol.internal.mapping.HeaderFields;
@@ -41,10 +40,5 @@ public record SetFence(
      * @param affected the number of route entries that it currently affects: topics of the broker, or brokers that have
      *     the topic
      */
-    public record Answer(@Field(min = 0) int affected) implements HeaderFields {
-        /** Decodes the response header. Throws if the count is missing or is not a non-negative number. */
-        public static Answer from(ExtFields ext) {
-            return HeaderMapper.decode("SET_FENCE response", ext, Answer.class);
-        }
-    }
+    public record Answer(@Field(min = 0) int affected) implements HeaderFields {}
 }

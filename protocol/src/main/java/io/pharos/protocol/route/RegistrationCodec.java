@@ -79,22 +79,6 @@ public final class RegistrationCodec {
     }
 
     /**
-     * Writes the form of peers before 3.0.11, which carries neither mappings nor filter servers.
-     *
-     * @deprecated Pharos only reads this form; use {@link #encodePlain}
-     */
-    @Deprecated
-    public static byte[] encodeLegacy(Registration registration) {
-        return Json.write(json -> {
-            json.writeStartObject();
-            json.writeFieldName("dataVersion");
-            DataVersionCodec.write(json, registration.dataVersion());
-            writeTopics(json, registration.topics());
-            json.writeEndObject();
-        });
-    }
-
-    /**
      * Writes the deflated form.
      *
      * @param withMappings whether the section of static mappings follows, as peers from 5.0 write it

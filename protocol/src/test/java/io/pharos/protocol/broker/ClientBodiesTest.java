@@ -117,12 +117,8 @@ class ClientBodiesTest {
                 new GetProducerConnectionList.Answer(List.of(CONNECTION), List.of("odd"));
         assertThat(text(odd.encode()))
                 .isEqualTo("{\"connectionSet\":[" + CONNECTION_JSON + "],\"findings\":[\"odd\"]}");
-        assertThat(GetProducerConnectionList.Answer.decode(ByteBuffer.wrap(odd.encode())))
-                .isEqualTo(odd);
         GetProducerConnectionList.Answer body = new GetProducerConnectionList.Answer(List.of(CONNECTION), List.of());
         assertThat(text(body.encode())).isEqualTo("{\"connectionSet\":[" + CONNECTION_JSON + "]}");
-        assertThat(GetProducerConnectionList.Answer.decode(ByteBuffer.wrap(body.encode())))
-                .isEqualTo(body);
 
         GetAllProducerInfo.Answer all = new GetAllProducerInfo.Answer(new TreeMap<>(
                 Map.of("PG", List.of(new GetAllProducerInfo.Producer("c", "/1.2.3.4:5", "JAVA", 513, 99)))));
@@ -146,8 +142,6 @@ class ClientBodiesTest {
                     .isEqualTo("{\"group\":\"g\","
                             + (subscription == null ? "" : "\"subscriptionData\":" + TAGS_JSON + ",")
                             + "\"topic\":\"T\"}");
-            assertThat(QuerySubscriptionByConsumer.Answer.decode(ByteBuffer.wrap(body.encode())))
-                    .isEqualTo(body);
         }
     }
 

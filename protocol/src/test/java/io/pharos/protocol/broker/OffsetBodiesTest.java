@@ -88,17 +88,13 @@ class OffsetBodiesTest {
                 .isEqualTo("{\"statsDay\":{\"avgpt\":9.0,\"sum\":7,\"tps\":8.0},"
                         + "\"statsHour\":{\"avgpt\":6.0,\"sum\":4,\"tps\":5.0},"
                         + "\"statsMinute\":{\"avgpt\":3.0,\"sum\":1,\"tps\":2.5}}");
-        assertThat(BrokerStats.decode(ByteBuffer.wrap(body.encode()))).isEqualTo(body);
-        assertThat(BrokerStats.decode(bytes("{}")).day()).isEqualTo(BrokerStats.Item.NOTHING);
     }
 
     @Test
-    void numericKeysAreWrittenUnquotedAndReadInBothForms() {
+    void numericKeysAreWrittenUnquoted() {
         CorrectionOffsets body = new CorrectionOffsets(new TreeMap<>(Map.of(0, 12L, 1, 9L)));
 
         assertThat(text(body.encode())).isEqualTo("{\"correctionOffsets\":{0:12,1:9}}");
-        assertThat(CorrectionOffsets.decode(bytes("{\"correctionOffsets\":{\"0\":\"12\",1:9}}")))
-                .isEqualTo(body);
     }
 
     @Test

@@ -28,7 +28,6 @@ class OffsetBodyProperties {
             TopicStats::decode,
             BrokerConsumeStats::decode,
             ConsumeTimeSpans::decode,
-            CorrectionOffsets::decode,
             ConsumerOffsets::decode);
 
     @Property(tries = 300)

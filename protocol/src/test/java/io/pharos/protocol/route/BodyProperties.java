@@ -2,6 +2,7 @@ package io.pharos.protocol.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pharos.protocol.broker.TopicTable;
 import io.pharos.protocol.frame.RequestFailed;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.suite.internal.Tags;
@@ -39,9 +40,8 @@ class BodyProperties {
     }
 
     @Property(tries = 100)
-    @SuppressWarnings("deprecation")
     void legacyRegistrationsRoundTripWithoutMappingsAndFilters(@ForAll("registrations") Registration registration) {
-        byte[] body = RegistrationCodec.encodeLegacy(registration);
+        byte[] body = encodeLegacy(registration);
         assertThat(RegistrationCodec.decode(0, true, ByteBuffer.wrap(body)))
                 .isEqualTo(new Registration(registration.dataVersion(), registration.topics(), Map.of(), null));
     }
@@ -139,12 +139,11 @@ class BodyProperties {
     }
 
     @Provide
-    @SuppressWarnings("deprecation")
     Arbitrary<byte[]> bodies() {
         return Arbitraries.oneOf(
                 Bodies.registrations().map(registration -> RegistrationCodec.encodePlain(registration, 1)),
                 Bodies.registrations().map(registration -> RegistrationCodec.encodeDeflated(registration, true)),
-                Bodies.registrations().map(RegistrationCodec::encodeLegacy),
+                Bodies.registrations().map(BodyProperties::encodeLegacy),
                 Bodies.routes().map(route -> RouteCodec.encode(route, JsonDialect.UNQUOTED_KEYS)),
                 Bodies.clusters().map(info -> info.encode(JsonDialect.UNQUOTED_KEYS)),
                 Bodies.dataVersions().map(DataVersionCodec::encode));
@@ -178,5 +177,11 @@ class BodyProperties {
     @Provide
     Arbitrary<DataVersion> versions() {
         return Bodies.dataVersions();
+    }
+
+    /** The form of Apache RocketMQ before 3.0.11. */
+    private static byte[] encodeLegacy(Registration registration) {
+        return new TopicTable(registration.dataVersion(), new TreeMap<>(registration.topics()), new TreeMap<>())
+                .encode();
     }
 }

@@ -57,9 +57,6 @@ public final class ControllerAdmin {
             @Nullable String problem,
             @Nullable Build build,
             @NotInJson boolean deniesCaller) {
-        public Voter(String address, Role role, @Nullable String problem) {
-            this(address, role, problem, null, false);
-        }
 
         /** Whether it takes part in a Raft group that has a leader. */
         public boolean isHealthy() {

@@ -67,11 +67,6 @@ public record Promotion(
                 .toList();
     }
 
-    /** As {@link #previewAll}, for one group and without force. */
-    public static Promotion preview(Mirror mirror, String region) {
-        return previewAll(List.of(mirror), region, false).get(0);
-    }
-
     /** Whether the region considers itself active, and the other one may have been promoted without its knowledge. */
     private static boolean isUnconfirmed(Mirror mirror, String region) {
         return isSettledIn(mirror, region)

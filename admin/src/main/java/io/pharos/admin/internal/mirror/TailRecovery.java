@@ -66,10 +66,6 @@ public final class TailRecovery {
         }
     }
 
-    public TailRecovery(AdminClient client, Mirror mirror) {
-        this(client, mirror, Set.of(), Set.of());
-    }
-
     /** Leaves out the messages with the {@code skipped} ids, and those of the {@code skippedTopics} with their retries. */
     public TailRecovery(AdminClient client, Mirror mirror, Set<String> skipped, Set<String> skippedTopics) {
         this.skippedTopics = skippedTopics;

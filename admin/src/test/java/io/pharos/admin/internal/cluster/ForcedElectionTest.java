@@ -12,6 +12,7 @@ import io.pharos.protocol.frame.Reply;
 import io.pharos.protocol.frame.ResponseCode;
 import io.pharos.protocol.internal.controller.GetControllerMetadata;
 import io.pharos.protocol.internal.controller.GetSyncStateData;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.RuntimeKeys;
 import io.pharos.protocol.route.KvTable;
 import io.pharos.remoting.Handler;
@@ -61,8 +62,9 @@ class ForcedElectionTest {
                 1,
                 1,
                 List.of(
-                        new GetSyncStateData.Replica(1, replica(runtime(1, 500)), false, true),
-                        new GetSyncStateData.Replica(2, replica(second), false, false)));
+                        new GetSyncStateData.Replica(1, replica(runtime(1, 500)), false, true, Build.MAX_LEVEL),
+                        new GetSyncStateData.Replica(2, replica(second), false, false, Build.MAX_LEVEL)),
+                Build.BASE_LEVEL);
         List<String> controller = List.of(listen(RequestTable.builder()
                 .onEventLoop(
                         GetControllerMetadata.SPEC,

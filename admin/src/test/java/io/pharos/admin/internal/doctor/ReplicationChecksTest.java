@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplicationChecksTest {
     private static final Replica MASTER = replica(1, Role.MASTER, 0, null, null, null);
-    private static final Voter LEADER = new Voter("c:1", ControllerAdmin.Role.LEADER, null);
+    private static final Voter LEADER = new Voter("c:1", ControllerAdmin.Role.LEADER, null, null, false);
 
     private static Replica slave(long lagBytes, String problem) {
         return replica(2, Role.SLAVE, lagBytes, problem, null, null);
@@ -92,7 +92,7 @@ class ReplicationChecksTest {
 
     @Test
     void deadMemberIsNamedWithoutAControllerLeader() {
-        Voter alone = new Voter("c:1", ControllerAdmin.Role.NO_LEADER, null);
+        Voter alone = new Voter("c:1", ControllerAdmin.Role.NO_LEADER, null, null, false);
         assertThat(findings(alone, 1, MASTER))
                 .anyMatch(text -> text.startsWith("REPLICATION b/2: is in the sync state set"));
 
@@ -105,7 +105,7 @@ class ReplicationChecksTest {
 
     @Test
     void voterProblemAndMissingLeaderAreBothReported() {
-        Voter stray = new Voter("c:1", ControllerAdmin.Role.NO_LEADER, "the peer lists disagree");
+        Voter stray = new Voter("c:1", ControllerAdmin.Role.NO_LEADER, "the peer lists disagree", null, false);
         assertThat(findings(stray, 1, MASTER, slave(0, null)))
                 .containsExactly(
                         "CONTROLLER c:1: the peer lists disagree",

@@ -38,7 +38,7 @@ class SuccessorTest {
                 List.of(),
                 null,
                 List.of(group("b", full)),
-                List.of(new ControllerAdmin.Voter("c:1", ControllerAdmin.Role.LEADER, null)),
+                List.of(new ControllerAdmin.Voter("c:1", ControllerAdmin.Role.LEADER, null, null, false)),
                 List.of());
         return new StopRules(null, cluster)
                 .check(new Server(id == 1 ? Server.Role.MASTER : Server.Role.SLAVE, "b", "h" + id + ":1"))

@@ -7,6 +7,7 @@ import io.pharos.admin.internal.mirror.RegionChanges;
 import io.pharos.admin.internal.mirror.TailRecovery;
 import io.pharos.admin.internal.rpc.AdminException;
 import java.util.List;
+import java.util.Set;
 
 /** One broker group in two regions, each of which has a controller and one replica. */
 final class TwoRegions extends Cluster {
@@ -73,7 +74,7 @@ final class TwoRegions extends Cluster {
 
     private TailRecovery savedMessages() {
         return new TailRecovery(
-                admin(), MirrorSearch.everywhere(admin()).value().get(0));
+                admin(), MirrorSearch.everywhere(admin()).value().getFirst(), Set.of(), Set.of());
     }
 
     @Override
@@ -93,7 +94,11 @@ final class TwoRegions extends Cluster {
         action.run();
         master.stop();
         standby.start();
-        makeMaster(standby, (changes, mirror, region) -> changes.promote(mirror, Promotion.preview(mirror, region)));
+        makeMaster(
+                standby,
+                (changes, mirror, region) -> changes.promote(
+                        mirror,
+                        Promotion.previewAll(List.of(mirror), region, false).getFirst()));
         master.start();
         awaitServing(broker);
     }

@@ -55,19 +55,11 @@ public record GetSyncStateData(List<String> brokerNames, boolean allGroups) impl
     }
 
     /** A replica in the response. {@code featureLevel} is the last one that it reported, or 0 if that is unknown. */
-    public record Replica(long id, String address, boolean inSync, boolean alive, int featureLevel) {
-        public Replica(long id, String address, boolean inSync, boolean alive) {
-            this(id, address, inSync, alive, 0);
-        }
-    }
+    public record Replica(long id, String address, boolean inSync, boolean alive, int featureLevel) {}
 
     /** A group in the response. {@code masterId} is 0 if it has no master, and {@code featureLevel} if unknown. */
     public record Group(
-            String name, long masterId, long masterEpoch, long setEpoch, List<Replica> replicas, int featureLevel) {
-        public Group(String name, long masterId, long masterEpoch, long setEpoch, List<Replica> replicas) {
-            this(name, masterId, masterEpoch, setEpoch, replicas, 0);
-        }
-    }
+            String name, long masterId, long masterEpoch, long setEpoch, List<Replica> replicas, int featureLevel) {}
 
     public static byte[] encode(List<Group> groups) {
         return Json.write(json -> {

@@ -33,9 +33,6 @@ public record VoterRequest(Operation operation, String voter) implements Declare
      * @param roster the latest that it knows
      */
     public record Status(String configuration, long run, boolean formed, List<Long> founders, ControllerList roster) {
-        public Status(String configuration, long run, boolean formed, List<Long> founders) {
-            this(configuration, run, formed, founders, ControllerList.NONE);
-        }
 
         public byte[] encode() {
             return Wire.encode(this, (self, out) -> {

@@ -97,7 +97,6 @@ class OffsetBodiesAgreementTest {
         QueryCorrectionOffsetBody theirs = RemotingSerializable.decode(ours.encode(), QueryCorrectionOffsetBody.class);
 
         assertThat(theirs.getCorrectionOffsets()).isEqualTo(offsets);
-        assertThat(CorrectionOffsets.decode(ByteBuffer.wrap(theirs.encode()))).isEqualTo(ours);
     }
 
     @Property(tries = 150)
@@ -109,7 +108,6 @@ class OffsetBodiesAgreementTest {
 
         assertThat(theirs.getStatsMinute().getTps()).isEqualTo(rate);
         assertThat(theirs.encode()).isEqualTo(ours.encode());
-        assertThat(BrokerStats.decode(ByteBuffer.wrap(theirs.encode()))).isEqualTo(ours);
     }
 
     @Property(tries = 150)

@@ -23,7 +23,6 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.LongRange;
 import org.apache.rocketmq.common.MQVersion;
 import org.apache.rocketmq.common.UtilAll;
-import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.body.RegisterBrokerBody;
 import org.apache.rocketmq.remoting.protocol.body.TopicConfigSerializeWrapper;
 import org.jspecify.annotations.Nullable;
@@ -75,16 +74,6 @@ class RegistrationProperties {
         byte[] body = Registrations.theirs(registration).encode(true);
 
         assertThat(decode(Command.VERSION, compressed, body)).isEqualTo(Registrations.carriedByLines(registration));
-    }
-
-    @Property(tries = 100)
-    @SuppressWarnings("deprecation")
-    void apacheReadsOurLegacyForm(@ForAll("registrations") Registration registration) {
-        byte[] body = RegistrationCodec.encodeLegacy(registration);
-
-        TopicConfigSerializeWrapper read = RemotingSerializable.decode(body, TopicConfigSerializeWrapper.class);
-
-        assertThat(Registrations.ours(read)).isEqualTo(Registrations.legacy(registration));
     }
 
     @Property(tries = 100)

@@ -195,7 +195,8 @@ class RegionsClusterTest {
             // The name server that has returned serves its route snapshot until the new master has reconnected.
             Inspector.nowOrEventually("the new master in the routes").until(inspector::routedMaster, master::equals);
             assertThat(bodies(master)).hasSizeLessThan(acknowledged.size());
-            TailRecovery recovery = new TailRecovery(inspector.client, SmallRegion.mirror(inspector.client));
+            TailRecovery recovery =
+                    new TailRecovery(inspector.client, SmallRegion.mirror(inspector.client), Set.of(), Set.of());
             recovery.resend(recovery.list(0));
             assertThat(bodies(master)).containsExactlyInAnyOrderElementsOf(acknowledged);
             inspector.assertEqualLogs(
@@ -206,7 +207,9 @@ class RegionsClusterTest {
     private String promoteWest() throws InterruptedException {
         Mirror mirror = SmallRegion.mirror(inspector.client);
         return new RegionChanges(inspector.client, Inspector.TIMEOUT)
-                .promote(mirror, Promotion.preview(mirror, "west"))
+                .promote(
+                        mirror,
+                        Promotion.previewAll(List.of(mirror), "west", false).getFirst())
                 .master();
     }
 

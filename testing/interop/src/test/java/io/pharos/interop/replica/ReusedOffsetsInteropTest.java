@@ -173,7 +173,10 @@ class ReusedOffsetsInteropTest {
         standby.start();
         Inspector.nowOrEventually("the promotion").untilAsserted(() -> {
             Mirror mirror = SmallRegion.mirror(inspector.client);
-            new RegionChanges(inspector.client, Inspector.TIMEOUT).promote(mirror, Promotion.preview(mirror, region));
+            new RegionChanges(inspector.client, Inspector.TIMEOUT)
+                    .promote(
+                            mirror,
+                            Promotion.previewAll(List.of(mirror), region, false).getFirst());
         });
         standby.awaitRouted();
         List<String> bodies = send("promoted " + region, 8);
