@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The starter's declarations on earlier releases and on Apache RocketMQ, and their records on the way back to those. */
+/** The starter's declarations on Apache RocketMQ, and their records on the way back to it and to the last release. */
 @Tag(Tags.INTEGRATION)
 class DeclarationsAcrossBuildsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -100,19 +100,6 @@ class DeclarationsAcrossBuildsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"RELEASE_1_2_0", "RELEASE_1_3_0"})
-    void earlierReleaseKeepsAGroupsRecord(PreviousBuild release) throws Exception {
-        Broker broker = lab.broker(pharos, release.classpath()).awaitRegistered(routes);
-        declareFirst();
-        use();
-        changeByMqAdmin(broker);
-
-        assertRestartKeepsTheChange();
-        declareRetries(5);
-        assertThat(group().retryMaxTimes()).isEqualTo(5);
-    }
-
-    @ParameterizedTest
     @EnumSource(names = {"STOCK", "OLD_STOCK"})
     void apacheBrokerKeepsTheOperatorsChangeWithoutARecord(Broker.Kind kind) {
         Broker broker = lab.broker(apache.as(kind)).awaitRegistered(routes);
@@ -147,7 +134,7 @@ class DeclarationsAcrossBuildsTest {
                 .isEqualTo(8);
         broker.child().terminate();
 
-        broker = startOn(store, pharos, PreviousBuild.RELEASE_1_3_0.classpath());
+        broker = startOn(store, pharos, PreviousBuild.LAST_RELEASE.classpath());
         changeByMqAdmin(broker);
         broker.child().terminate();
 

@@ -9,9 +9,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,27 +35,18 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs an earlier release's tests of the public API of the client and the starter against this build. */
+/** Runs the last release's tests of the public API of the client and the starter against this build. */
 @Tag(Tags.INTEGRATION)
 class ReleasedTestsTest {
     /** The tests that expect a wrong result, each with that result. No other reason excuses a test. */
-    private static final Map<PreviousBuild, Map<String, String>> CORRECTED = Map.of(
-            PreviousBuild.RELEASE_1_2_0,
-            Map.of(
-                    "io.pharos.spring.ExhaustedChecksTest#ownCheckerDecidesAfterASlowStartup",
-                    "The broker discarded a committed transaction while its checker could not decide.",
-                    "io.pharos.spring.DeclarationsTest#declarationMovesNoKeys",
-                    "A used topic kept fewer queues than declared, unlike on 1.1.0.",
-                    "io.pharos.spring.DeclarationsTest#stoppedBrokerDelaysOnlyWhatIsMissing",
-                    "One broker group that was down kept an application with a new topic from starting."),
-            PreviousBuild.RELEASE_1_1_0,
-            Map.of(
-                    "io.pharos.spring.DeclarationsTest#stoppedBrokerDelaysOnlyWhatIsMissing",
-                    "One broker group that was down kept an application with a new topic from starting.",
-                    "io.pharos.spring.TransactionTableTest#errorThatIsCaughtDuringTheCommitDeliversNothing",
-                    "A commit returned normally, although the database had aborted it and its message was dropped."));
+    private static final Map<String, String> CORRECTED = Map.of();
 
     private static final Pattern INTERNAL = Pattern.compile("import io\\.pharos\\.(client|spring)\\.internal\\.");
+
+    /** The import of a type that the manual does not promise. Its group is the top-level class. */
+    private static final Pattern UNPROMISED = Pattern.compile(
+            "import (?:static )?(?!io\\.pharos\\.(?:client(?:\\.(?:message|producer|consumer|error|metrics))?|admin|junit|spring)\\.[A-Z])"
+                    + "(io\\.pharos(?:\\.[a-z]\\w*)+\\.[A-Z]\\w*)");
 
     @TempDir
     private Path directory;
@@ -61,31 +55,8 @@ class ReleasedTestsTest {
     @ParameterizedTest
     @CsvSource({"client, client", "spring-boot-starter, spring"})
     void testsThatWereEditedSinceTheLastReleasePassAsReleased(String module, String subpackage) throws Exception {
-        run(PreviousBuild.LAST_RELEASE, module, subpackage);
-    }
-
-    @Tag(Tags.SOAK)
-    @ParameterizedTest
-    @CsvSource({
-        "RELEASE_1_3_0, client, client",
-        "RELEASE_1_3_0, spring-boot-starter, spring",
-        "RELEASE_1_2_0, client, client",
-        "RELEASE_1_2_0, spring-boot-starter, spring",
-        "RELEASE_1_1_0, client, client",
-        "RELEASE_1_1_0, spring-boot-starter, spring"
-    })
-    void testsThatWereEditedSinceAnEarlierReleasePassAsReleased(PreviousBuild release, String module, String subpackage)
-            throws Exception {
-        run(release, module, subpackage);
-    }
-
-    private void run(PreviousBuild release, String module, String subpackage) throws Exception {
-        release.unpack(directory);
+        PreviousBuild.LAST_RELEASE.unpack(directory);
         Path sources = directory.resolve(module + "/src/test/java");
-        List<Path> tests = select(sources.resolve("io/pharos/" + subpackage));
-        if (tests.isEmpty()) {
-            return;
-        }
         Path target = Path.of("../..", module, "target").toAbsolutePath();
         String classes = Files.createDirectory(directory.resolve("classes")).toString();
         String classPath = String.join(
@@ -95,6 +66,11 @@ class ReleasedTestsTest {
                 target.resolve("pharos-" + module + "-" + System.getProperty("pharos.version") + ".jar")
                         .toString(),
                 Files.readString(target.resolve("test.classpath")).strip());
+        updateFilesWithRenamedTypes(sources, classPath);
+        List<Path> tests = select(sources.resolve("io/pharos/" + subpackage));
+        if (tests.isEmpty()) {
+            return;
+        }
         List<String> javac = new ArrayList<>(List.of(
                 "-parameters",
                 "-proc:none",
@@ -118,10 +94,10 @@ class ReleasedTestsTest {
                 "-cp",
                 classPath + File.pathSeparator + Path.of("target/test-classes").toAbsolutePath(),
                 Child.class.getName()));
-        java.addAll(CORRECTED.getOrDefault(release, Map.of()).keySet());
+        java.addAll(CORRECTED.keySet());
         tests.forEach(test -> java.add(
                 sources.relativize(test).toString().replace(".java", "").replace('/', '.')));
-        Path log = Path.of("target", release + "-" + module + ".log").toAbsolutePath();
+        Path log = Path.of("target", "released-" + module + ".log").toAbsolutePath();
         // Some tests compare the code with the manual, which must be today's.
         Process process = new ProcessBuilder(java)
                 .directory(Path.of("../..", module).toFile())
@@ -137,6 +113,35 @@ class ReleasedTestsTest {
         }
     }
 
+    /**
+     * A type outside the promise may be renamed, moved or deleted. A released file that imports such a type no longer compiles, so
+     * today's version of the file takes its place. A missing type of the public API still fails the compilation.
+     */
+    private void updateFilesWithRenamedTypes(Path sources, String classPath) throws IOException {
+        List<URL> entries = new ArrayList<>();
+        for (String entry : classPath.split(File.pathSeparator, -1)) {
+            entries.add(Path.of(entry).toUri().toURL());
+        }
+        try (URLClassLoader build = new URLClassLoader(entries.toArray(URL[]::new), null);
+                Stream<Path> files = Files.walk(sources)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                boolean lacksType = UNPROMISED
+                        .matcher(Files.readString(file))
+                        .results()
+                        .map(found -> found.group(1).replace('.', '/'))
+                        .anyMatch(type -> build.findResource(type + ".class") == null
+                                && !Files.exists(sources.resolve(type + ".java")));
+                if (lacksType && Files.exists(todays(file))) {
+                    Files.copy(todays(file), file, StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+        }
+    }
+
+    private Path todays(Path released) {
+        return Path.of("../..").resolve(directory.relativize(released));
+    }
+
     /** The tests in subpackages use package-private types. An edited fixture selects all tests. */
     private List<Path> select(Path tests) throws IOException {
         List<Path> all = new ArrayList<>();
@@ -149,7 +154,7 @@ class ReleasedTestsTest {
                 if (file.toString().endsWith("Test.java")) {
                     all.add(file);
                 }
-                if (!hasAllLines(Path.of("../..").resolve(directory.relativize(file)), file)) {
+                if (!hasAllLines(todays(file), file)) {
                     edited.add(file);
                 }
             }

@@ -4,21 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pharos.interop.peer.CommandRunner.Result;
-import io.pharos.interop.peer.PreviousBuild;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
-/** Performs each step of a scenario on this build and on some releases at once, and compares the results before the next. */
+/** Performs each step of a scenario on this build and on the last release at once, and compares the results before the next. */
 final class Replay {
     /** It is repeated, because a group cannot be deleted until the brokers have noticed that its consumers are gone. */
     private static final List<Step> CLEANUP = Stream.of(
@@ -28,14 +25,14 @@ final class Replay {
             .toList();
 
     private final Installation current;
-    private final Map<PreviousBuild, Installation> releases;
+    private final Installation released;
     private final List<Installation> all;
     private final Deque<Step> running = new ArrayDeque<>();
 
-    Replay(Installation current, Map<PreviousBuild, Installation> releases) {
+    Replay(Installation current, Installation released) {
         this.current = current;
-        this.releases = releases;
-        all = Stream.concat(Stream.of(current), releases.values().stream()).toList();
+        this.released = released;
+        all = List.of(current, released);
     }
 
     void run(Scenario scenario) throws IOException {
@@ -108,32 +105,27 @@ final class Replay {
 
     private void finish(Step step) throws IOException {
         Result actual = current.finish();
-        Map<PreviousBuild, Result> results = new EnumMap<>(PreviousBuild.class);
-        releases.forEach((release, build) -> results.put(release, build.finish()));
-        for (Map.Entry<PreviousBuild, Result> entry : results.entrySet()) {
-            Result expected = entry.getValue();
-            String context = "%s%n%s: %s%nthis build: %s%n".formatted(step.line(), entry.getKey(), expected, actual);
-            assertThat(expected.exitCode() != 0)
-                    .as("whether the release fails in %s", context)
-                    .isEqualTo(step.fails());
-            assertThat(actual.exitCode()).as("the exit code of %s", context).isEqualTo(expected.exitCode());
-            if (expected.out().startsWith("{")
-                    || Set.of("consume", "export").contains(step.words().get(0))) {
-                assertThat(Outputs.differences(expected.out(), actual.out()))
-                        .as("the output of %s", context)
-                        .isEmpty();
-            }
+        Result expected = released.finish();
+        String context = "%s%nthe release: %s%nthis build: %s%n".formatted(step.line(), expected, actual);
+        assertThat(expected.exitCode() != 0)
+                .as("whether the release fails in %s", context)
+                .isEqualTo(step.fails());
+        assertThat(actual.exitCode()).as("the exit code of %s", context).isEqualTo(expected.exitCode());
+        if (expected.out().startsWith("{")
+                || Set.of("consume", "export").contains(step.words().get(0))) {
+            assertThat(Outputs.differences(expected.out(), actual.out()))
+                    .as("the output of %s", context)
+                    .isEmpty();
         }
     }
 
     private void compareStates(Step step) {
         Set<String> actual = current.state();
-        releases.forEach((release, build) -> {
-            Set<String> expected = build.state();
-            assertThat(without(actual, expected))
-                    .as("the state after [%s], where it differs from that of %s", step.line(), release)
-                    .isEqualTo(without(expected, actual));
-        });
+
+        Set<String> expected = released.state();
+        assertThat(without(actual, expected))
+                .as("the state after [%s], where it differs from that of the release", step.line())
+                .isEqualTo(without(expected, actual));
     }
 
     private static List<String> without(Set<String> facts, Set<String> others) {

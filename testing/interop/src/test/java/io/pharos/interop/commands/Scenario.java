@@ -1,41 +1,36 @@
 package io.pharos.interop.commands;
 
-import io.pharos.interop.peer.PreviousBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A script that starts on an empty cluster.
  *
- * @param corrected the releases whose result was wrong, each with that result
+ * @param wrongResult what the release got wrong, so that the script is not compared; null for nothing
  */
-record Scenario(String title, Map<PreviousBuild, String> corrected, List<Step> steps) {
+record Scenario(String title, @Nullable String wrongResult, List<Step> steps) {
+    private static final String WRONG = "wrong in the release: ";
+
     static List<Scenario> read(Path file) throws IOException {
-        List<Scenario> scenarios = new ArrayList<>();
-        for (String line : Files.readAllLines(file)) {
-            if (line.startsWith("== ")) {
-                scenarios.add(new Scenario(line.substring(3), new EnumMap<>(PreviousBuild.class), new ArrayList<>()));
-            } else if (!line.isBlank() && !line.startsWith("#")) {
-                scenarios.get(scenarios.size() - 1).add(line);
-            }
-        }
-        return scenarios;
+        return Stream.of(Files.readString(file).split("(?m)^== ", -1))
+                .skip(1)
+                .map(Scenario::parse)
+                .toList();
     }
 
-    private void add(String line) {
-        if (!line.startsWith("wrong in ")) {
-            steps.add(Step.parse(line));
-            return;
-        }
-        String[] parts = line.substring("wrong in ".length()).split(": ", 2);
-        if (parts.length < 2 || parts[1].isBlank()) {
-            throw new IllegalArgumentException("name the wrong result: " + line);
-        }
-        corrected.put(PreviousBuild.valueOf(parts[0]), parts[1]);
+    private static Scenario parse(String text) {
+        List<String> lines = text.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+        boolean isWrong = lines.get(1).startsWith(WRONG);
+        return new Scenario(
+                lines.getFirst(),
+                isWrong ? lines.get(1).substring(WRONG.length()) : null,
+                lines.stream().skip(isWrong ? 2 : 1).map(Step::parse).toList());
     }
 }

@@ -1,4 +1,4 @@
-/** Replays the commands of earlier releases against this build. */
+/** Replays the commands of the last release against this build, and runs this build's commands against older servers. */
 @NullMarked
 package io.pharos.interop.commands;
 
