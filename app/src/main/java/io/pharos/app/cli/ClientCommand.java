@@ -8,6 +8,7 @@ import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminConfig;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.NameServerFault;
+import io.pharos.admin.internal.rpc.UnsupportedServerException;
 import io.pharos.base.Clock;
 import io.pharos.client.ClientBuilder;
 import io.pharos.client.PharosClient;
@@ -86,7 +87,7 @@ public abstract class ClientCommand implements Callable<Integer> {
                 throw usage(failure.getMessage());
             }
             return fail(failure.getMessage());
-        } catch (IOException failure) {
+        } catch (UnsupportedServerException | IOException failure) {
             return fail(String.valueOf(failure.getMessage()));
         } finally {
             if (admin != null) {
@@ -114,8 +115,16 @@ public abstract class ClientCommand implements Callable<Integer> {
                     : new AdminClient(connection(), Clock.system());
             admin.onWarning(text -> output().notice("warning: " + text));
             admin.onNotice(output()::notice);
+            if (!acceptsUnsupportedServers()) {
+                admin.refuseUnsupportedServers();
+            }
         }
         return admin;
+    }
+
+    /** True for a command that changes nothing, and names each Pharos server before 1.5 in its output. */
+    protected boolean acceptsUnsupportedServers() {
+        return false;
     }
 
     /** A messaging client, which the caller closes. Its ids start with the name. */
@@ -214,8 +223,12 @@ public abstract class ClientCommand implements Callable<Integer> {
         AdminClient client = admin();
         return CompletableFuture.supplyAsync(
                         () -> {
-                            askNameServers(client);
-                            return explanation();
+                            try {
+                                askNameServers(client);
+                                return explanation();
+                            } catch (UnsupportedServerException refusal) {
+                                return Optional.of(refusal.getMessage());
+                            }
                         },
                         task -> {
                             Thread thread = new Thread(task, "name-server-check");

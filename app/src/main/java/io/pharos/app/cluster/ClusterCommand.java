@@ -46,6 +46,11 @@ public final class ClusterCommand extends ClientCommand {
             @Nullable String behind) {}
 
     @Override
+    protected boolean acceptsUnsupportedServers() {
+        return true;
+    }
+
+    @Override
     protected int run() {
         ClusterSnapshot cluster = ClusterSnapshot.read(admin());
         Map<String, BrokerRef> refs =
@@ -54,6 +59,8 @@ public final class ClusterCommand extends ClientCommand {
         List<Outcome> failures = new ArrayList<>(cluster.failures());
         failures.removeIf(failure ->
                 refs.keySet().stream().anyMatch(name -> failure.target().startsWith(name + "/")));
+        cluster.unsupportedServers()
+                .forEach(server -> failures.add(new Outcome(server, false, Build.refusalOf(server))));
         List<Broker> brokers = new ArrayList<>();
         for (BrokerGroup group : cluster.members()) {
             BrokerRef ref =

@@ -16,6 +16,11 @@ import picocli.CommandLine.Command;
         footer = "Exit code: 0 no findings, 1 findings, 2 usage.")
 public final class DoctorCommand extends ClientCommand {
     @Override
+    protected boolean acceptsUnsupportedServers() {
+        return true;
+    }
+
+    @Override
     protected int run() {
         Doctor doctor = new Doctor(admin());
         ClusterSnapshot cluster = ClusterSnapshot.read(admin());

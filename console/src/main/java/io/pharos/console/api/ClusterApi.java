@@ -49,6 +49,7 @@ public final class ClusterApi implements AutoCloseable {
         this.config = config;
         reader = new AdminClient(config, clock, probeTimeout);
         writer = new AdminClient(config, clock);
+        writer.refuseUnsupportedServers();
         drains = new Drains(writer);
         history = new RateHistory(clock);
         sampler = new Sampler(reader, history);

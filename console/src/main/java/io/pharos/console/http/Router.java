@@ -8,6 +8,7 @@ import io.pharos.admin.internal.json.ResultJson;
 import io.pharos.admin.internal.rpc.AdminClient;
 import io.pharos.admin.internal.rpc.AdminException;
 import io.pharos.admin.internal.rpc.Outcome;
+import io.pharos.admin.internal.rpc.UnsupportedServerException;
 import io.pharos.console.auth.Logins;
 import io.pharos.console.auth.Logins.User;
 import io.pharos.console.auth.SignIn;
@@ -180,6 +181,9 @@ public final class Router {
         }
         if (failure instanceof AdminException admin) {
             return ApiException.of(admin, null);
+        }
+        if (failure instanceof UnsupportedServerException refusal) {
+            return new ApiException(409, null, refusal.getMessage());
         }
         if (failure instanceof HttpResponseException http) {
             return new ApiException(

@@ -183,6 +183,23 @@ public record ClusterSnapshot(
         return groups.stream().filter(BrokerGroup::isReplicated).toList();
     }
 
+    /** The running name servers and brokers of a Pharos release before 1.5, each as its kind and its address. */
+    public List<String> unsupportedServers() {
+        return Stream.concat(
+                        nameServers.stream()
+                                .filter(server -> isUnsupported(server.build))
+                                .map(server -> "name server " + server.address),
+                        groups.stream()
+                                .flatMap(group -> group.replicas().stream())
+                                .filter(replica -> replica.up() && isUnsupported(replica.build()))
+                                .map(replica -> "broker " + replica.address()))
+                .toList();
+    }
+
+    private static boolean isUnsupported(@Nullable Build build) {
+        return build != null && !build.isSupported();
+    }
+
     public List<FenceAdmin.Fence> fences() {
         return nameServers.stream().flatMap(server -> server.fences.stream()).toList();
     }

@@ -24,6 +24,7 @@ import io.pharos.admin.internal.rpc.Examples;
 import io.pharos.admin.internal.rpc.Partial;
 import io.pharos.protocol.internal.catalog.GetCatalogStatus;
 import io.pharos.protocol.internal.migration.ApacheFence;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.LimitWarning;
 import io.pharos.protocol.namesrv.GetAllTopicList;
 import io.pharos.protocol.route.BrokerData;
@@ -93,7 +94,16 @@ public final class Doctor {
                 .toList();
     }
 
+    /** While a server runs a Pharos release before 1.5, that is the only finding, because the other checks cannot read its responses. */
     public List<Finding> examine(ClusterSnapshot cluster) {
+        List<Finding> unsupported = cluster.unsupportedServers().stream()
+                .map(server ->
+                        new Finding(Check.OLD_RELEASE, server, "runs a Pharos release before 1.5", Build.upgradePath()))
+                .toList();
+        return unsupported.isEmpty() ? examineSupported(cluster) : unsupported;
+    }
+
+    private List<Finding> examineSupported(ClusterSnapshot cluster) {
         Roster roster = cluster.roster();
         List<Finding> findings = new ArrayList<>();
         roster.unreachable()

@@ -50,7 +50,8 @@ public record Finding(
         UNORDERED_GROUP,
         LIMIT,
         UNREAD_AT_RISK,
-        DEAD_LETTERS
+        DEAD_LETTERS,
+        OLD_RELEASE
     }
 
     /** A finding that concerns no single group or topic. */

@@ -72,6 +72,7 @@ public final class AdminClient implements AutoCloseable {
 
     private final Map<String, NameServerFault> faults = new ConcurrentHashMap<>();
     private final SilentNameServers silent = new SilentNameServers();
+    private volatile @Nullable SupportedServers supported;
     private volatile boolean hasResponse;
     private volatile boolean isInOtherNetwork;
     private volatile Set<String> leftOut = Set.of();
@@ -128,6 +129,7 @@ public final class AdminClient implements AutoCloseable {
         client = shared.client;
         stalls = shared.stalls;
         leftOut = shared.leftOut;
+        supported = shared.supported;
         this.ownView = ownView;
     }
 
@@ -174,6 +176,11 @@ public final class AdminClient implements AutoCloseable {
     /** Names the broker groups whose absence fails no operation. */
     public void leaveOut(Set<String> brokers) {
         leftOut = Set.copyOf(brokers);
+    }
+
+    /** Makes each call to a Pharos server before 1.5 throw {@link UnsupportedServerException}, and send only a query of its release. */
+    public void refuseUnsupportedServers() {
+        supported = new SupportedServers();
     }
 
     /** Sets where warnings go, in place of the log. */
@@ -393,6 +400,10 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private Command exchange(String address, Request request) {
+        SupportedServers servers = supported;
+        if (servers != null) {
+            servers.check(address, request, nameServers().contains(address), query -> await(address, query));
+        }
         Command response = nameServers().contains(address)
                 ? silent.call(address, request, sent -> await(address, sent))
                 : await(address, request);

@@ -270,6 +270,18 @@ class AccessCommandsTest {
     }
 
     @Test
+    void checksOfABrokersReleaseNeedNoRightOnTheCluster() throws Exception {
+        secure("a");
+        admin("user create team --save " + directory.resolve("team.json"));
+        admin("acl grant team All Topic:codes");
+
+        cluster.ok("topic create codes --ttl 1h" + as("team"));
+
+        assertThat(admin("topic describe codes")).contains("1h");
+        assertThat(admin("acl denials")).doesNotContain("team");
+    }
+
+    @Test
     void teamNotesOnlyItsOwnChangesForAGroupThatIsDown() throws Exception {
         cluster.restartNameServer(1, List.of(SECURED[0], SECURED[3]));
         secure("a", "b");

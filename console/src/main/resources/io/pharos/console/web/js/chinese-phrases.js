@@ -395,6 +395,9 @@ export const chinesePhrases = {
     "is too old: it supports feature level {name}, so the group cannot use the features of level {name}":
         "版本过旧：它支持特性级别 {0}，因此副本组无法使用级别 {1} 的功能",
     "upgrade this replica": "升级此副本",
+    "runs a Pharos release before 1.5": "运行的是 1.5 之前的 Pharos 版本",
+    "upgrade every server to Pharos 1.5 first, or stop the cluster and start the new release on its data":
+        "先把所有服务器升级到 Pharos 1.5，或者停止集群，再用新版本在原有数据上启动",
     "has a corrupt record at offset {name} of its commit log": "其 CommitLog 在偏移量 {0} 处有损坏的记录",
     "keep the other replicas running, so that it can repair itself from them; then check its disk":
         "保持其他副本运行，使它可以自行修复；然后检查其磁盘",

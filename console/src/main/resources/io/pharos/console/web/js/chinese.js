@@ -404,6 +404,7 @@ export const chinese = {
     "Access control": "访问控制",
     "Quotas differ": "配额不一致",
     "Not checked": "未能检查",
+    "Unsupported release": "不受支持的版本",
     "Not found": "未找到",
     "Not writable": "不可写",
     "Nothing matches “{0}”": "没有与“{0}”匹配的结果",

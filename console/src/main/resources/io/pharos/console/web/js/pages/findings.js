@@ -49,6 +49,7 @@ const checkNames = () => ({
     limit: t("Near a limit"),
     unread_at_risk: t("Loss ahead"),
     dead_letters: t("Dead letters"),
+    old_release: t("Unsupported release"),
     not_checked: t("Not checked"),
 });
 
