@@ -150,7 +150,7 @@ final class Consuming {
                 .put(RetryFields.GIVES_UP, "true")
                 .put(RetryFields.BY_POLICY, isByPolicy ? "true" : null)
                 .build();
-        // A broker of an earlier release ignores the fields, and waits for this time.
+        // A broker of Apache RocketMQ ignores the fields, and waits for this time.
         Duration delay = isByPolicy ? RetryDelays.byDefault(0) : Duration.ofSeconds(failure.retryAfterSeconds);
         return batch.add(
                         receipt.brokerName(),

@@ -48,7 +48,7 @@ sealed interface QueueOrder {
      * move, or just before one, the route offers only the queues with slots. That never hides a queue while one of those is unusable.
      */
     record FromSlots(Slots slots) implements QueueOrder {
-        /** Only slots that are not plain need the field: those of Pharos 1.3.0, of a detour, and of a move that waits for a broker group. */
+        /** Only slots that are not plain need the field: those that Pharos 1.3.0 has stored, those of a detour, and of a move that waits for a broker group. */
         @Override
         public @Nullable String textFor(RouteDecision decision) {
             Map<String, Integer> writable = decision.writableQueues();

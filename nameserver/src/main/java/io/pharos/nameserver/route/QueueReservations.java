@@ -227,7 +227,7 @@ final class QueueReservations {
         }
     }
 
-    /** Applies changes of the roster, and ends the notices of old releases. */
+    /** Applies changes of the roster, and ends the notices about queues that were released long ago. */
     void followRoster(long nowNanos) {
         Predicate<String> roster = isMember;
         for (Absence absence : absences.values()) {

@@ -20,7 +20,7 @@ record RemovalCheck(String self, ServedNames served, ChangeNotes notes) {
         return notes.wasReopened(key, stamp);
     }
 
-    /** Pharos 1.3 has not recorded which groups ran, so each must be an observer. */
+    /** An entry that Pharos 1.3 has stored does not say which groups ran, so each must be an observer. */
     private boolean hasObserver(Entry entry, String field, Set<String> observers) {
         List<String> running = ChangeTag.marked(ChangeTag.RUNNING, entry.groupsIn(field));
         List<String> others = entry.groupsIn(field).stream()

@@ -52,8 +52,8 @@ final class MoveMachine {
     /** Covers a command's change, during which it sends no request. It ends sooner with the command, or with the last step. */
     static final Duration INTENT_LIFETIME = Duration.ofMinutes(3);
 
-    /** A command of Pharos 1.3.0 takes the steps itself, and stops the writes only afterwards. */
-    static final Duration EARLIER_COMMAND_TIME = Duration.ofMinutes(2);
+    /** A command that ends the slots, or moves keys by itself, stops the writes only afterwards. */
+    static final Duration COMMAND_TIME = Duration.ofMinutes(2);
 
     /** A waiting command asks again sooner. */
     private static final Duration URGENT_TIME = Duration.ofMillis(500);
@@ -114,7 +114,7 @@ final class MoveMachine {
                     cut.phase() == Phase.CUT ? haveAllCut(cut, peers) : haveRoutesExpired(cut, routeLifetime, now);
             return mayAdvance ? Step.ADVANCE : Step.NONE;
         }
-        if (!leads(cut, peers) || isWithin(pausedNanos, EARLIER_COMMAND_TIME, now)) {
+        if (!leads(cut, peers) || isWithin(pausedNanos, COMMAND_TIME, now)) {
             return Step.NONE;
         }
         Set<String> owners = cut.move().to().owners();
@@ -128,9 +128,8 @@ final class MoveMachine {
     private boolean leads(Cut cut, Map<String, Answer> peers) {
         Comparator<String> order = WantedSlots.leadersFirst(cut.move().to());
         return peers.entrySet().stream()
-                .noneMatch(peer -> peer.getValue().offer() != null
-                        && peer.getValue().version() == cut.version()
-                        && order.compare(peer.getKey(), ownName) < 0);
+                .noneMatch(peer ->
+                        peer.getValue().version() == cut.version() && order.compare(peer.getKey(), ownName) < 0);
     }
 
     /** The other broker groups on which a move depends. */
@@ -191,7 +190,7 @@ final class MoveMachine {
         return !before.queues().equals(limits(now).queues()) || before.unifies() != unifies;
     }
 
-    /** A command has ended the slots, or has moved keys as in an earlier release. */
+    /** A command has ended the slots, or has moved keys by itself. */
     synchronized void pause(long now) {
         pausedNanos = now;
     }

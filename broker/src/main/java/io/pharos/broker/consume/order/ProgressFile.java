@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps what groups have finished at other brokers over a restart, so that they need not wait for one that is down by then. Each
- * replica has its own file. Earlier releases and Apache RocketMQ ignore it, and without it a group only waits longer. Thread-safe;
+ * replica has its own file. Apache RocketMQ ignores it, and without it a group only waits longer. Thread-safe;
  * blocks on disk I/O.
  */
 final class ProgressFile {
@@ -48,7 +48,7 @@ final class ProgressFile {
         }
     }
 
-    /** Whether the store has no earlier release to go back to. */
+    /** False for a store that a release before 1.4 has created, whose topics get their first slots only from a command. */
     boolean isNewStore() {
         return isNewStore;
     }

@@ -108,7 +108,7 @@ final class ReaderProgress {
             GroupQueue queue = new GroupQueue(group, topic, id);
             Position position = positions.get(id);
             long stage = barriers.stageOf(queue, position, isAwaited);
-            // Pharos 1.3.0 knows no held keys, and would let them pass.
+            // Held keys may be unfinished, so only the partial stage may advance.
             stages.add(holdsKeys ? Math.min(stage, 1) : stage);
             UnfinishedKeys.Found found = hasKeys && stuck.size() < MAX_STUCK_KEYS ? search(queue, position) : null;
             long partial = found == null

@@ -183,7 +183,7 @@ final class SendGate {
 
     /**
      * A producer that has seen a group close asks with version 0, possibly before the masters have noticed. The client of Pharos
-     * 1.3.0 and 1.4.0 asks only once, so the response waits for the move.
+     * 1.4 asks only once, so the response waits for the move.
      */
     private CompletionStage<Reply> refuse(String name, long version, Traffic topic) {
         noteVersion(name, version);

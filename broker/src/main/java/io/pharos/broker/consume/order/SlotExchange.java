@@ -1,7 +1,5 @@
 package io.pharos.broker.consume.order;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.pharos.broker.core.feature.FeatureContext;
 import io.pharos.protocol.internal.order.ExchangeSlots;
 import io.pharos.protocol.internal.order.ExchangeSlots.Answer;
@@ -262,15 +260,15 @@ final class SlotExchange {
 
     private boolean isAbleToStore(String broker, String topic, SlotPeers.Round round) {
         QueueOffer offer = offersIn(topic, round).get(broker);
-        QueueOffer.Senders own = offer == null ? null : offer.senders();
-        return own != null && own.storeAccepts() && !round.route().brokers().isEmpty() && !round.isDown(broker);
+        return offer != null
+                && offer.senders().storeAccepts()
+                && !round.route().brokers().isEmpty()
+                && !round.isDown(broker);
     }
 
     private Map<String, QueueOffer> offersIn(String topic, SlotPeers.Round round) {
         Map<String, QueueOffer> all = new HashMap<>(Map.of(peers.ownName(), offers.of(topic)));
-        round.answers()
-                .forEach((broker, answer) ->
-                        all.put(broker, requireNonNullElse(answer.offer(), QueueOffer.unknown(true))));
+        round.answers().forEach((broker, answer) -> all.put(broker, answer.offer()));
         return all;
     }
 

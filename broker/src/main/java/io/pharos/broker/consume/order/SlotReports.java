@@ -1,7 +1,5 @@
 package io.pharos.broker.consume.order;
 
-import static java.util.Objects.requireNonNull;
-
 import io.pharos.base.Clock;
 import io.pharos.protocol.internal.order.GetSlots;
 import io.pharos.protocol.internal.order.QueueOffer;
@@ -55,7 +53,7 @@ record SlotReports(
                         .toList(),
                 move.from(),
                 offer,
-                requireNonNull(offer.senders()).isLevelFree(),
+                offer.senders().isLevelFree(),
                 move.kindAt(clock.wallMillis()));
     }
 }

@@ -34,7 +34,7 @@ public final class PopConsumers {
         http = new HttpConsumers(clock, leases);
     }
 
-    /** A consumer has passed the checks of a pop. One of an earlier release names no id, so its address stands in. */
+    /** A consumer has passed the checks of a pop. One of Apache RocketMQ's names no id, so its address stands in. */
     public void popped(String group, String topic, @Nullable String expression, Exchange exchange) {
         Connection connection = exchange.connection();
         // A relayed connection stays open after its client has gone.

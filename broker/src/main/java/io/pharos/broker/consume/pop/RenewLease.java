@@ -8,7 +8,7 @@ import io.pharos.protocol.frame.RequestSpec;
 
 /**
  * A change of the invisible time that a front end makes on a consumer's behalf. The broker refuses it with 208 if the
- * consumer has chosen a time itself, perhaps through another broker. Older brokers ignore the condition.
+ * consumer has chosen a time itself, perhaps through another broker. Apache RocketMQ's brokers ignore the condition.
  *
  * @param expectedVisibleAt wall clock time at which the front end expects the lease to expire
  */

@@ -104,7 +104,7 @@ final class StartExchange implements StartPeers {
         });
     }
 
-    /** Apache RocketMQ and earlier builds refuse the request. */
+    /** Apache RocketMQ refuses the request. */
     private static @Nullable Moment momentIn(Command response) {
         return response.code() == ResponseCode.SUCCESS ? Moment.from(response.ext()) : null;
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of one client's call, which go to each other broker group together. Those that a group has not served in this way,
- * for example because it runs an earlier release, follow singly. One thread adds the requests and sends them.
+ * for example because it runs Apache RocketMQ, follow singly. One thread adds the requests and sends them.
  */
 public final class CallBatch {
     private final Brokers brokers;

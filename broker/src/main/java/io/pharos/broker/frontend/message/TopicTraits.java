@@ -27,7 +27,7 @@ public record TopicTraits(String name, String messageType, boolean lacksWindow, 
                 TimeToLive.millisOf(topic));
     }
 
-    /** By another broker's response. One of an earlier release says nothing about the window. */
+    /** By another broker's response. One of Apache RocketMQ says nothing about the window. */
     public static TopicTraits from(String name, String messageType, ExtFields response) {
         return new TopicTraits(
                 name,

@@ -71,7 +71,7 @@ public record TopicTimers(BrokerCore core, Brokers brokers) {
                     || CallFailures.isRefusal(failure, ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) {
                 throw new RequestFailed(
                         ResponseCode.SERVICE_NOT_AVAILABLE,
-                        "broker[" + group + "] may have timers, and is down or older than Pharos 1.5: "
+                        "broker[" + group + "] may have timers, and is down or runs Apache RocketMQ: "
                                 + CallFailures.causeOf(failure).getMessage());
             }
             throw new CompletionException(CallFailures.causeOf(failure));

@@ -320,7 +320,7 @@ public final class Region {
                     + "; start them, and wait until 'pharos mirror status' shows no lag";
         }
         if (!host.facts().standbys().keySet().containsAll(ready)) {
-            return "the log does not list the standbys yet; try again, and upgrade every replica that is too old";
+            return "the log does not list the standbys yet; try again";
         }
         for (String standby : ready) {
             if (!survey.reports().containsKey(standby)) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Derives the {@link IdIndex} from the confirmed records that carry {@link Origin#DEDUP}. A new replica and a backup
- * get a copy. A part of the log that it lacks, the gap, is scanned in the background: after the state was copied from an earlier build,
+ * get a copy. A part of the log that it lacks, the gap, is scanned in the background: after the restore of an early build's backup,
  * after a file was lost, or after the disk was full. Entries of truncated records stay, because a candidate is always
  * compared with the log. Thread-safe.
  */
@@ -220,7 +220,7 @@ final class DedupState implements StateComponent {
         }
     }
 
-    /** Earlier builds read only the log's end, and scan their own log up to it. */
+    /** The backups of early builds have only the log's end. The log is then scanned up to it. */
     @Override
     public Snapshot export(Path directory) {
         long end = store.logEnd();

@@ -44,7 +44,7 @@ public interface ReplicatedOffsets extends StateComponent, MasterService {
      * A name server has accepted this broker as the master, which may still be starting.
      *
      * @param change the id of the group's last change of store, which is a break unless the history has it; null for none
-     * @param replaces whether the group had another store, which is all that an older name server says. It counts only for a new store
+     * @param replaces whether the group had another store. It counts only for a new store
      */
     void storeVerified(@Nullable String change, boolean replaces);
 

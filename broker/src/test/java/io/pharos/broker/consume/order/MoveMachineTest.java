@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pharos.broker.consume.order.MoveMachine.Step;
 import io.pharos.protocol.internal.order.ExchangeSlots.Answer;
+import io.pharos.protocol.internal.order.Gathering;
 import io.pharos.protocol.internal.order.GetSlots.Phase;
 import io.pharos.protocol.internal.order.LimitSlots;
 import io.pharos.protocol.internal.order.LimitSlots.Limits;
 import io.pharos.protocol.internal.order.QueueOffer;
+import io.pharos.protocol.internal.order.RouteUse;
 import io.pharos.protocol.internal.order.SlotMove;
 import io.pharos.protocol.internal.order.Slots;
 import io.pharos.protocol.internal.order.WantedSlots;
@@ -37,8 +39,16 @@ class MoveMachineTest {
     private final MoveMachine machine = new MoveMachine("b");
 
     /** Without an offer, a runs Pharos 1.3.0, so b leads. */
-    private static Map<String, Answer> peer(Phase phase, QueueOffer offer) {
-        return Map.of("a", new Answer(MOVE, phase, List.of(), offer));
+    private static Map<String, Answer> peer(Phase phase) {
+        return Map.of("a", new Answer(MOVE, phase, List.of(), offer(1)));
+    }
+
+    private static QueueOffer offer(int queues) {
+        return new QueueOffer(
+                queues,
+                false,
+                RouteUse.ORDER_CONF,
+                new QueueOffer.Senders(List.of(), Gathering.NO_PROCESS, false, false, false, true, true, true));
     }
 
     private Optional<String> plan(int queuesOfB, long now) {
@@ -50,8 +60,7 @@ class MoveMachineTest {
                 Map.of(),
                 null,
                 null);
-        Map<String, QueueOffer> offers =
-                Map.of("a", new QueueOffer(1, false, null, null), "b", new QueueOffer(queuesOfB, false, null, null));
+        Map<String, QueueOffer> offers = Map.of("a", offer(1), "b", offer(queuesOfB));
         return machine.plan(
                         new WantedSlots(AFTER, SlotMove.Kind.DIRECT, route, offers, Set.of(), machine.limits(now)),
                         now,
@@ -62,9 +71,9 @@ class MoveMachineTest {
     @Test
     void moveWaitsForItsPartnerAndThenForTheRoutes() {
         assertThat(machine.stepFor(CUT, Map.of(), ROUTES, 0)).isEqualTo(Step.NONE);
-        assertThat(machine.stepFor(CUT, peer(Phase.CUT, null), ROUTES, 0)).isEqualTo(Step.ADVANCE);
-        assertThat(machine.mayPublish(OPEN, peer(Phase.CUT, null))).isFalse();
-        assertThat(machine.mayPublish(OPEN, peer(Phase.OPEN, null))).isTrue();
+        assertThat(machine.stepFor(CUT, peer(Phase.CUT), ROUTES, 0)).isEqualTo(Step.ADVANCE);
+        assertThat(machine.mayPublish(OPEN, peer(Phase.CUT))).isFalse();
+        assertThat(machine.mayPublish(OPEN, peer(Phase.OPEN))).isTrue();
         assertThat(machine.reportedPhase(OPEN)).isEqualTo(Phase.CUT);
 
         machine.published(OPEN, 5);
@@ -76,17 +85,15 @@ class MoveMachineTest {
     }
 
     @Test
-    void onlyTheFirstAbleMasterPlansAndOnlyOnceAllHaveSettled() {
-        assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, new QueueOffer(1, false, null, null)), ROUTES, 0))
-                .isEqualTo(Step.NONE);
-        assertThat(machine.stepFor(SETTLED, peer(Phase.OPEN, null), ROUTES, 0)).isEqualTo(Step.NONE);
-        assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED, null), ROUTES, 0))
-                .isEqualTo(Step.PLAN);
+    void onlyTheFirstMasterPlansAndOnlyOnceAllHaveSettled() {
+        assertThat(machine.stepFor(SETTLED, peer(Phase.SETTLED), ROUTES, 0)).isEqualTo(Step.NONE);
+        assertThat(machine.stepFor(SETTLED, peer(Phase.OPEN), ROUTES, 0)).isEqualTo(Step.NONE);
+        assertThat(machine.stepFor(SETTLED, Map.of(), ROUTES, 0)).isEqualTo(Step.PLAN);
 
         machine.pause(0);
 
         assertThat(machine.stepFor(SETTLED, Map.of(), ROUTES, 1)).isEqualTo(Step.NONE);
-        assertThat(machine.stepFor(SETTLED, Map.of(), ROUTES, MoveMachine.EARLIER_COMMAND_TIME.toNanos()))
+        assertThat(machine.stepFor(SETTLED, Map.of(), ROUTES, MoveMachine.COMMAND_TIME.toNanos()))
                 .isEqualTo(Step.PLAN);
     }
 

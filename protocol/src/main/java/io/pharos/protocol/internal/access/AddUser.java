@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * with sealed secrets. If the user exists, nothing changes, and the response has the field {@link #EXISTS}.
  *
  * @param replacesConfigured whether it also replaces a user that is still as the broker's configuration has created it
- * @param replacesAny whether it replaces any user of that name. A broker before 1.2 ignores it
+ * @param replacesAny whether it replaces any user of that name
  */
 public record AddUser(UserDetails details, boolean replacesConfigured, boolean replacesAny) implements Request {
     private static final String REPLACES_CONFIGURED = "replacesConfigured";

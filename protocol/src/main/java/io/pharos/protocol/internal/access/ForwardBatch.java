@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * FORWARD_BATCH (31111): a broker passes the sends or acknowledgements of one client's call to another broker group.
  *
- * <p>Responses: 0 with the result of each entry; 3 from Pharos 1.4.0, and where a {@link ForwardRequest} lacks a server's signature.
+ * <p>Responses: 0 with the result of each entry; 3 from Apache RocketMQ, and where a {@link ForwardRequest} lacks a server's signature.
  */
 public record ForwardBatch(List<Entry> entries) implements DeclaredRequest {
     public static final RequestSpec<ForwardBatch> SPEC = new RequestSpec<>(

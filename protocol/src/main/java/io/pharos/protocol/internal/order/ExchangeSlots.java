@@ -27,12 +27,8 @@ public record ExchangeSlots(
     public static final RequestSpec<ExchangeSlots> SPEC =
             HeaderMapper.spec(31_293, "EXCHANGE_SLOTS", ExchangeSlots.class);
 
-    /** The body of the response. Pharos 1.3.0 makes no offer. */
-    public record Answer(
-            SlotMove move,
-            GetSlots.Phase phase,
-            List<Progress> progress,
-            @Nullable QueueOffer offer) {
+    /** The body of the response.  */
+    public record Answer(SlotMove move, GetSlots.Phase phase, List<Progress> progress, QueueOffer offer) {
         public long version() {
             return move.to().version();
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_SLOTS (31292): the slots of topics, and the consumer groups that wait for moved keys. An extension.
  *
- * <p>Responses: 0 with a JSON array of {@link Status}; 3 from Apache RocketMQ and Pharos 1.2.0.
+ * <p>Responses: 0 with a JSON array of {@link Status}; 3 from Apache RocketMQ .
  *
  * @param topic null for all that have slots, are read in order or have a deduplication window
  */
@@ -43,9 +43,9 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
      *
      * @param peers the broker groups that have responded to its last exchange
      * @param producers the kinds that have sent since the broker's start
-     * @param previous the slots before the latest move; null from Pharos 1.3.0, as is the offer
-     * @param isLevelFree whether slots cannot block a return to an earlier release, because their level is in use or the store is newer
-     * @param kind that of the latest move; null from Pharos 1.3.0 and 1.4.0
+     * @param previous the slots before the latest move
+     * @param isLevelFree whether slots need no command, because their level is in use, or Pharos 1.4 or later has created the store
+     * @param kind that of the latest move
      */
     public record Status(
             String topic,
@@ -57,10 +57,10 @@ public record GetSlots(@Nullable String topic) implements HeaderRequest {
             List<String> peers,
             List<Placement> producers,
             List<Wait> waits,
-            @Nullable Slots previous,
-            @Nullable QueueOffer offer,
+            Slots previous,
+            QueueOffer offer,
             boolean isLevelFree,
-            SlotMove.@Nullable Kind kind) {}
+            SlotMove.Kind kind) {}
 
     /**
      * Consumer groups that ask for order. The caller may have no right to their names, so it gets hashes.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * LIMIT_SLOTS (31296): tells a master which queues of a topic are about to close, so that the masters move the keys away first.
  * An extension.
  *
- * <p>Responses: 0; 3 from Pharos 1.3.0. A limit ends when its queues have closed, or 30 s after the last request.
+ * <p>Responses: 0. A limit ends when its queues have closed, or 30 s after the last request.
  *
  * @param limits {@link Limits} as JSON
  */
@@ -39,7 +39,7 @@ public record LimitSlots(String topic, String limits) implements HeaderRequest {
      * @param lost the groups whose keys move without order if they do not respond
      * @param unifies whether all producers are to use one formula
      * @param planned the groups that are in no hurry to lose their keys, so that a {@link Detour} may lead through them
-     * @param intent null from a command of Pharos 1.4.0, which means a change
+     * @param intent null from {@code PharosAdmin} of Pharos 1.4, which means a change
      */
     public record Limits(
             Map<String, Integer> queues,

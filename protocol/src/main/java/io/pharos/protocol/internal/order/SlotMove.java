@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitsForRoutes whether groups also wait for the messages that enter the old queues late, by an old route or by a commit
  * @param lost the broker groups that were removed by force, for whose messages nothing waits; {@link ReleaseSlots#ALL} for all
  * @param routeUse {@code ORDER_CONF} in a step of a {@link Detour}, {@code QUEUES_ONLY} if a producer has ruled that out, or else null
- * @param kind null from Pharos 1.3.0 and 1.4.0
+ * @param kind null in a move that a command makes, and in one that Pharos 1.3 or 1.4 has stored
  * @param formulas those of the sends that have named their key, for a master that has restarted since; may be null
  */
 public record SlotMove(
@@ -53,7 +53,7 @@ public record SlotMove(
         this(from, to, waitsForRoutes, lost, null, null, null);
     }
 
-    /** An earlier release does not record whether a step is the last one. */
+    /** A move that Pharos 1.3 or 1.4 has stored does not say whether its step is the last one. */
     public Kind kindAt(long nowMillis) {
         boolean mayGoOn = !to.isPlain()
                 || (nowMillis - to.version() < EARLIER_STEP_TIME.toMillis()

@@ -34,7 +34,7 @@ public record Slots(long version, boolean unified, List<Run> runs, Map<String, I
     /**
      * Consecutive slots in the first queues of a broker group, which is all that a route's {@code orderTopicConf} can express.
      *
-     * @param home the group to which Pharos 1.3.0 returns them
+     * @param home the group to which they return, in slots that Pharos 1.3.0 has stored
      */
     public record Run(String broker, int count, String home) {}
 

@@ -73,10 +73,7 @@ public record WantedSlots(
         if (offer == null || routed(route, broker) > 0) {
             return offer != null && offer.queues() == 0;
         }
-        return abandoned.contains(broker)
-                || (offer.isKnown()
-                        ? offer.queues() == 0
-                        : route.reservedQueues().getOrDefault(broker, 0) == 0);
+        return abandoned.contains(broker) || offer.queues() == 0;
     }
 
     /** Whether an operator has gone on without a group that does not respond. */
@@ -103,13 +100,12 @@ public record WantedSlots(
         if (offer == null || routed == 0) {
             return current.queuesUsedOn(broker);
         }
-        return offer.isKnown() ? Math.min(routed, offer.queues()) : routed;
+        return Math.min(routed, offer.queues());
     }
 
     /** Whether an operator has closed a queue that has keys, whose sends fail until the next move. */
     public boolean hasClosedQueues() {
         return offers.entrySet().stream()
-                .filter(offer -> offer.getValue().isKnown())
                 .anyMatch(offer -> current.queuesUsedOn(offer.getKey())
                         > (isClosed(offer.getKey()) ? 0 : offer.getValue().queues()));
     }
@@ -144,7 +140,7 @@ public record WantedSlots(
     }
 
     private Stream<Senders> senders() {
-        return offers.values().stream().flatMap(offer -> Stream.ofNullable(offer.senders()));
+        return offers.values().stream().map(QueueOffer::senders);
     }
 
     private List<Placement> formulas() {
@@ -159,8 +155,7 @@ public record WantedSlots(
     private boolean differInGrpc() {
         return offers.entrySet().stream()
                         .filter(offer -> routed(route, offer.getKey()) > 0)
-                        .flatMap(offer -> Stream.ofNullable(offer.getValue().senders()))
-                        .map(Senders::servesGrpc)
+                        .map(offer -> offer.getValue().senders().servesGrpc())
                         .distinct()
                         .count()
                 > 1;
@@ -171,10 +166,7 @@ public record WantedSlots(
     }
 
     public Gathering gathering() {
-        return offers.values().stream()
-                .map(QueueOffer::gathering)
-                .max(Comparator.naturalOrder())
-                .orElse(Gathering.UNKNOWN);
+        return senders().map(Senders::gathering).max(Comparator.naturalOrder()).orElse(Gathering.UNKNOWN);
     }
 
     /** Whether a move keeps the order for producers that follow routes. It cannot in an outage, because they leave a group that is down. */
@@ -191,7 +183,6 @@ public record WantedSlots(
     public boolean waitsForBacklog() {
         return !formulas().isEmpty()
                 || !hasRoutedProducers()
-                || senders().count() < offers.size()
                 || (gathering() == Gathering.NO_PROCESS && limits.intent() != Intent.NONE);
     }
 
@@ -202,7 +193,7 @@ public record WantedSlots(
     public Optional<SlotMove> record(long nowMillis) {
         Map<String, Integer> queues = current.isFixed() ? current.queues() : routedQueues();
         if (senders().noneMatch(Senders::needsRecord)
-                || senders().filter(Senders::isLevelFree).count() < offers.size()
+                || !senders().allMatch(Senders::isLevelFree)
                 || !offers.keySet().containsAll(queues.keySet())
                 || queues.isEmpty()
                 || queues.values().stream().mapToLong(Integer::longValue).sum() > Slots.MAX_SLOTS

@@ -34,7 +34,7 @@ public record RosterEntry(
     /** A name server that has not learned that a group is outdated cannot undo that by accepting its registration. */
     private static final Comparator<RosterEntry> ORDER = Comparator.comparingLong(RosterEntry::admissionStamp)
             .thenComparingLong(RosterEntry::stamp)
-            // An older peer returns an entry without the fields that it does not know.
+            // An entry that an earlier release has stored lacks these fields.
             .thenComparing(entry -> entry.master != null || entry.formerName != null)
             .thenComparingLong(RosterEntry::progress)
             .thenComparing(RosterEntry::toString);

@@ -42,7 +42,6 @@ class WantedSlotsTest {
     private boolean needsSlots;
     private boolean needsRecord;
     private String withoutGrpc = "";
-    private String earlierRelease = "";
     private boolean hasRoutedProducers;
     private RouteUse routeUse = RouteUse.QUEUES_ONLY;
     private boolean hasZones;
@@ -71,8 +70,6 @@ class WantedSlotsTest {
                                 true,
                                 !name.equals(withoutGrpc),
                                 true))));
-        offers.computeIfPresent(
-                earlierRelease, (name, offer) -> new QueueOffer(offer.queues(), hasRoutedProducers, routeUse, null));
         return new WantedSlots(
                 slots, last, new TopicRoute(brokers, queues, Map.of(), null, null), offers, abandoned, limits);
     }
@@ -231,20 +228,6 @@ class WantedSlotsTest {
         set("a", 4);
         assertThat(moves()).singleElement().satisfies(WantedSlotsTest::checkDetour);
         assertThat(slots.routeText()).isEqualTo("a:4;b:4;c:4");
-    }
-
-    @Test
-    void keysThatHaveGatheredForTheRestartOfAnEarlierReleaseReturnInOrder() {
-        hasRoutedProducers = true;
-        gathering = Gathering.SEVERAL_PROCESSES;
-        earlierRelease = "c";
-        limits = Limits.plannedLeave("c", Intent.RESTART);
-        assertThat(steps()).containsExactly("a:1", "a:4;b:4");
-
-        earlierRelease = "";
-        limits = COMMAND;
-
-        assertThat(steps()).containsExactly("a:1", "a:4;b:4;c:4");
     }
 
     @Test
