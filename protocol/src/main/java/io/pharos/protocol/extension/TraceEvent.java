@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param millis since 1970; -1 for a present state, and if the time is unknown
  * @param group empty unless it concerns a consumer group
  * @param detail for people. It may contain text of clients
- * @param waitsFor the id of a message that the group must finish first; null if there is none, and before Pharos 1.4
+ * @param waitsFor the id of a message that the group must finish first; null if there is none
  */
 public record TraceEvent(
         String messageId,

@@ -48,7 +48,7 @@ public record WatchRoutes(
 
     @Override
     public ExtFields toExt() {
-        // Clients before 1.3 watch routes too, and know no slots.
+        // A watcher without this field counts as one that knows no slots.
         return Networks.plus(HeaderMapper.encode(this), Slots.FOLLOWER_FIELD, "true");
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records and repeats the changes of a user's rights as steps. The field of a right has the whole value of one group, which may differ
- * from that of the others on purpose.  An entry that Pharos 1.3 has stored has only that value.
+ * from that of the others on purpose. An entry that Pharos 1.3 has stored has only that value.
  */
 final class RightChanges {
     /** Before the field of a right: the last change that has set or removed all of it. */

@@ -223,7 +223,7 @@ public final class LiteFeature implements Feature, LiteRules {
         return settings != null && settings.topic().equals(topic);
     }
 
-    /** An older replica would store the messages outside their lite topics once it is the master. */
+    /** The first lite parent raises the feature level. */
     private void requireLevel(List<? extends TopicCheck.Change> changes) {
         if (changes.stream()
                 .map(TopicCheck.Change::after)

@@ -72,7 +72,7 @@ record PopModes(StateLog log, Topics topics, Clients clients, Reconnections reco
         }
     }
 
-    /** An older replica would ignore the attributes once it is the master. */
+    /** The first use of these attributes raises the feature level. */
     void requireLevel() {
         try {
             log.requireLevel(PopMode.FEATURE_LEVEL);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param checksum of the record's header. After a change of master, the slave may get another log, to which the list does not apply
  */
 record MasterQueues(long record, long checksum, Set<QueueKey> queues) {
-    /** Its name in a snapshot.  */
+    /** Its name in a snapshot. */
     static final String FILE = "master-queues";
 
     static final MasterQueues UNKNOWN = new MasterQueues(-1, 0, Set.of());

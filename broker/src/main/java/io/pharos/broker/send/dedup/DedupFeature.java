@@ -137,7 +137,7 @@ public final class DedupFeature implements Feature, MasterService {
         broker.onStop(StopStage.FINISH, report -> stopMaintenance());
     }
 
-    /** An older replica would store duplicates once it is the master. */
+    /** The first deduplication window raises the feature level. */
     private void requireLevel(List<? extends TopicCheck.Change> changes) {
         if (changes.stream()
                 .map(TopicCheck.Change::after)

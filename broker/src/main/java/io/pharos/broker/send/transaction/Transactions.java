@@ -156,10 +156,9 @@ final class Transactions {
     }
 
     /**
-     * Raises the group to the feature level of discarded transactions. An older replica would drop a late decision, or let
-     * an operator deliver the transaction a second time.
+     * Raises the group to the feature level of discarded transactions.
      *
-     * @throws StoreRefused if a replica is too old
+     * @throws StoreRefused if the record of the level is refused
      */
     void requireDiscardLevel() {
         state.requireLevel(discarded);

@@ -88,7 +88,7 @@ final class TopicState implements StateComponent {
         return TableChange.encode(0, deleted, deltaOf(changed).encode());
     }
 
-    /** The record that sets members which {@link TopicConfig} lacks.  */
+    /** The record that sets members which {@link TopicConfig} lacks. */
     static byte[] record(TopicConfig topic, Map<String, String> members) {
         TopicTable delta = new TopicTable(
                 DataVersion.NONE,

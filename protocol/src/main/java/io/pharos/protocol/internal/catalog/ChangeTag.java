@@ -39,7 +39,7 @@ public record ChangeTag(
     /** In {@code fields}, before a list of actions: the command adds only these to the rights that each group has. */
     public static final String ADDS = "~adds ";
 
-    /** In {@code groups}, before the name of a group that the command reaches directly. Pharos 1.3 stores it as an unknown group. */
+    /** In {@code groups}, before the name of a group that the command reaches directly. */
     public static final String RUNNING = "~running ";
 
     public static final String READ_QUEUES = "readQueueNums";

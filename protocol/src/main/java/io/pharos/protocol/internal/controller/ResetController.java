@@ -12,7 +12,7 @@ public record ResetController() implements HeaderRequest {
     public static final RequestSpec<ResetController> SPEC =
             HeaderMapper.spec(31_151, "RESET_CONTROLLER", ResetController.class);
 
-    /** The field of {@link GetControllerMetadata}'s response that has a {@link LogState}. Pharos 1.2.0 lacks it. */
+    /** The field of {@link GetControllerMetadata}'s response that has a {@link LogState}. */
     public static final String LOG_STATE_KEY = "pharosLogState";
 
     /** Whether a controller has a Raft log. */

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * The values that applications have declared for a topic. Several applications may declare one topic differently, so it keeps the
- * values of all. It is a member of the topic's JSON form, which earlier builds keep and Apache RocketMQ drops. Immutable.
+ * values of all. It is a member of the topic's JSON form, which Apache RocketMQ drops. Immutable.
  *
  * @param values each as {@code FIELD=VALUE}, the oldest first
  */

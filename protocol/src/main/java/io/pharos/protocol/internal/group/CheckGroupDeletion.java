@@ -8,7 +8,7 @@ import io.pharos.protocol.internal.mapping.HeaderRequest;
 /**
  * CHECK_GROUP_DELETION (31291): whether the broker would delete a group now. An extension. A tool asks all brokers before it changes any.
  *
- * <p>Responses: 0; 29 with the reason and the remedy; 3 from Apache RocketMQ and Pharos 1.2.0.
+ * <p>Responses: 0; 29 with the reason and the remedy; 3 from Apache RocketMQ.
  */
 public record CheckGroupDeletion(@Field("consumerGroup") String group) implements HeaderRequest {
     public static final RequestSpec<CheckGroupDeletion> SPEC =

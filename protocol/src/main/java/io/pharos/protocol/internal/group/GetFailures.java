@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_FAILURES (31287): the last failures of a group's messages of one topic that are still being retried. An extension.
  *
- * <p>Responses: 0 with a JSON array of {@link Failure}s, the most urgent first; 3 from Apache RocketMQ and Pharos up to 1.4.
+ * <p>Responses: 0 with a JSON array of {@link Failure}s, the most urgent first; 3 from Apache RocketMQ.
  */
 public record GetFailures(@Field("consumerGroup") String group, String topic) implements HeaderRequest {
     public static final RequestSpec<GetFailures> SPEC = HeaderMapper.spec(31_287, "GET_FAILURES", GetFailures.class);

@@ -92,7 +92,7 @@ public record GetGroupLag(
         return new FieldReader(SPEC.name(), response).optionalNumber(LAST_HTTP_POP, 0, Long.MAX_VALUE);
     }
 
-    /** Whether the group has last read the request's topic by pop; false before Pharos 1.4. */
+    /** Whether the group has last read the request's topic by pop. */
     public static boolean poppedLast(ExtFields response) {
         return Boolean.parseBoolean(response.get(POPPED_LAST));
     }

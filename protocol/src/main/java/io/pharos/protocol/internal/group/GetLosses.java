@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * GET_LOSSES (31281): the groups that are about to lose unread messages, or keep making dead letters. An extension.
  *
- * <p>Responses: 0 with an {@link Answer}; 3 from Apache RocketMQ and Pharos before 1.4.
+ * <p>Responses: 0 with an {@link Answer}; 3 from Apache RocketMQ.
  */
 public record GetLosses() implements HeaderRequest {
     public static final RequestSpec<GetLosses> SPEC = HeaderMapper.spec(31_281, "GET_LOSSES", GetLosses.class);

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * GET_QUEUE_HOLDERS (31283): the consumers that hold a group's queues, by pull or by pop. An extension.
  *
- * <p>Responses: 0 with a JSON array of {@link Held} queues; 3 from Apache RocketMQ and Pharos up to 1.4.
+ * <p>Responses: 0 with a JSON array of {@link Held} queues; 3 from Apache RocketMQ.
  */
 public record GetQueueHolders(@Field("consumerGroup") String group) implements HeaderRequest {
     public static final RequestSpec<GetQueueHolders> SPEC =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_RETRY_STATUS (31288): the members that do not follow a group's retry policy, and the topics with failing messages. An extension.
  *
- * <p>Responses: 0 with a JSON {@link Answer}; 3 from Apache RocketMQ and Pharos up to 1.4.
+ * <p>Responses: 0 with a JSON {@link Answer}; 3 from Apache RocketMQ.
  */
 public record GetRetryStatus(@Field("consumerGroup") String group) implements HeaderRequest {
     public static final RequestSpec<GetRetryStatus> SPEC =

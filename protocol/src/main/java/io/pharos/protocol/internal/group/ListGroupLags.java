@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * LIST_GROUP_LAGS (31257): what all groups are owed, by topic, with their members and state. An extension.
  *
- * <p>Responses: 0 with a JSON array of {@link Group}s; 3 from Apache RocketMQ and Pharos before 1.3.
+ * <p>Responses: 0 with a JSON array of {@link Group}s; 3 from Apache RocketMQ.
  */
 public record ListGroupLags() implements HeaderRequest {
     public static final RequestSpec<ListGroupLags> SPEC =

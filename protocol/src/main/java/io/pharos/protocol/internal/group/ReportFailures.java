@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * REPORT_FAILURES (31286): a listener that pulls reports its failures, and any listener its own retry settings. An extension.
  *
- * <p>Responses: 0; 29 for a report that is too large; 3 from Apache RocketMQ and Pharos up to 1.4.
+ * <p>Responses: 0; 29 for a report that is too large; 3 from Apache RocketMQ.
  *
  * <p>The body is a JSON {@link Report}. A broker keeps it only in memory.
  */

@@ -12,7 +12,7 @@ import java.util.List;
  * whatever the routes say. In {@code PROXY} mode the former are all that call it, and in {@code DIRECT} mode those that query
  * their routes there.
  *
- * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ and Pharos 1.1.0.
+ * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ.
  */
 public record ListGrpcClients() implements HeaderRequest {
     public static final RequestSpec<ListGrpcClients> SPEC =
@@ -34,7 +34,7 @@ public record ListGrpcClients() implements HeaderRequest {
      * The body of the response.
      *
      * @param endpoints where the replica advertises gRPC, as {@code host:port}
-     * @param pinned the producers that call this replica whatever the routes say, each with the replica's first endpoint; empty from 1.2.0
+     * @param pinned the producers that call this replica whatever the routes say, each with the replica's first endpoint
      */
     public record Answer(List<String> endpoints, List<Client> clients, List<Client> pinned) {
         private static final JsonMapper JSON = JsonMapper.STRICT.sorted(type -> type != Body.class);

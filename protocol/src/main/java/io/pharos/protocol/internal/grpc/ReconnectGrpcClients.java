@@ -9,7 +9,7 @@ import io.pharos.protocol.internal.mapping.HeaderRequest;
  * RECONNECT_GRPC_CLIENTS (31077): makes the clients of one endpoint open a new connection, which a load balancer may give to
  * another broker. Their open calls go on. A client that keeps returning is asked less and less often.
  *
- * <p>Responses: 0; 3 from Apache RocketMQ and Pharos 1.1.0.
+ * <p>Responses: 0; 3 from Apache RocketMQ.
  *
  * @param endpoint as in {@link ListGrpcClients.Client}
  */

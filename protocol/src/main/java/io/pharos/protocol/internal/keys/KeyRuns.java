@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a consumer accepts <em>runs</em>: several messages of one key in one response, which it must process and acknowledge
- * one after the other. Brokers before 1.3 ignore the field, and deliver no runs.
+ * one after the other. Apache RocketMQ ignores the field, and delivers no runs.
  */
 public enum KeyRuns {
     /** It may process the messages of a response in parallel. */

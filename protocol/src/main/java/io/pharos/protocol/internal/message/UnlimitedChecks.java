@@ -2,7 +2,7 @@ package io.pharos.protocol.internal.message;
 
 /**
  * Marks a half message whose checker always reaches a decision once its database responds. A broker checks such a message
- * until it expires, whatever its {@code transactionCheckMax} is. Apache RocketMQ and Pharos 1.1.0 ignore the mark.
+ * until it expires, whatever its {@code transactionCheckMax} is. Apache RocketMQ.0 ignore the mark.
  */
 public final class UnlimitedChecks {
     /** The message property, with the value {@code true}. */

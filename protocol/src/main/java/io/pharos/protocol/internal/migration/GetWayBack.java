@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * GET_WAY_BACK (31222): what it would mean if Apache RocketMQ took over this broker's store. Responses: 0 with a {@link Report}; 3
- * from Apache RocketMQ and Pharos before 1.4.
+ * from Apache RocketMQ.
  */
 public record GetWayBack() implements HeaderRequest {
     public static final RequestSpec<GetWayBack> SPEC = HeaderMapper.spec(31_222, "GET_WAY_BACK", GetWayBack.class);

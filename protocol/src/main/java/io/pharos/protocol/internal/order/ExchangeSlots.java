@@ -27,7 +27,7 @@ public record ExchangeSlots(
     public static final RequestSpec<ExchangeSlots> SPEC =
             HeaderMapper.spec(31_293, "EXCHANGE_SLOTS", ExchangeSlots.class);
 
-    /** The body of the response.  */
+    /** The body of the response. */
     public record Answer(SlotMove move, GetSlots.Phase phase, List<Progress> progress, QueueOffer offer) {
         public long version() {
             return move.to().version();

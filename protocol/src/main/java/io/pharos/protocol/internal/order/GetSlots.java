@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_SLOTS (31292): the slots of topics, and the consumer groups that wait for moved keys. An extension.
  *
- * <p>Responses: 0 with a JSON array of {@link Status}; 3 from Apache RocketMQ .
+ * <p>Responses: 0 with a JSON array of {@link Status}; 3 from Apache RocketMQ.
  *
  * @param topic null for all that have slots, are read in order or have a deduplication window
  */

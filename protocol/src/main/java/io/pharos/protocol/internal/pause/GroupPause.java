@@ -14,7 +14,7 @@ public final class GroupPause {
     /** The producer group of a dead letter that an application has asked for. A pause does not refuse it. */
     public static final String REQUESTED_LETTERS = "PHAROS_DEAD_LETTER";
 
-    /** An older replica would store the attribute, and deliver all the same. */
+    /** The first pause raises the broker group to this level. */
     public static final int FEATURE_LEVEL = 6;
 
     private GroupPause() {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * GET_BLOCKED_KEYS (31078): the keys of a group in a topic whose unacknowledged messages are oldest, and the number of clients
  * that receive its broadcast.
  *
- * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ and Pharos 1.1.0.
+ * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ.
  *
  * @param key the only one that is wanted; null for up to {@link #MAX_KEYS}
  */

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * GET_POP_CONSUMERS (31074): the pop consumers that are connected to one replica, and on a master what each holds.
  *
- * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ and Pharos 1.1.0.
+ * <p>Responses: 0 with {@link Answer}; 3 from Apache RocketMQ.
  */
 public record GetPopConsumers() implements HeaderRequest {
     public static final RequestSpec<GetPopConsumers> SPEC =

@@ -11,8 +11,7 @@ import java.util.List;
  * LIST_POP_RETRIES (31075): the popped messages of all groups that wait for their next attempt, so that a drain can move
  * them. Those are the invisible ones that were delivered again, or whose consumer has set their invisible time.
  *
- * <p>Responses: 0 with at most {@link #MAX_RETRIES} of them, those of ordered consumers last; 3 from Apache RocketMQ and
- * Pharos 1.1.0.
+ * <p>Responses: 0 with at most {@link #MAX_RETRIES} of them, those of ordered consumers last; 3 from Apache RocketMQ.
  *
  * <p>For a drain, a popped message counts as a retry if it was delivered again or its consumer has set its invisible
  * time, and if nothing has changed for 5 s. Its delivery attempt goes on counting at the new broker.

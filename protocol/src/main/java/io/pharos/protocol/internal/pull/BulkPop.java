@@ -61,7 +61,7 @@ public record BulkPop(PopMessage pop, int maxMessages, boolean sparesLastAttempt
                 .build();
     }
 
-    /** Tests the position of a message in a {@link #response}. Pharos 1.1.0 reports no last attempts. */
+    /** Tests the position of a message in a {@link #response}. */
     public static IntPredicate lastAttempts(ExtFields response) {
         String positions = response.get(LAST_ATTEMPTS_FIELD);
         if (positions == null) {

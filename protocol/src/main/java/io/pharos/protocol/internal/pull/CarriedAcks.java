@@ -18,7 +18,7 @@ import java.util.List;
 
 /**
  * A pop whose body acknowledges earlier messages of its group and topic, so that both need one round trip and one log record.
- * Unless the response confirms them, the client repeats them in a request of their own. Brokers before 1.3 ignore the body.
+ * Unless the response confirms them, the client repeats them in a request of their own. Apache RocketMQ ignores the body.
  */
 public record CarriedAcks(Request pop, List<BatchAck.Entry> entries) implements Request {
     public static final int MAX_MESSAGES = 1_000;

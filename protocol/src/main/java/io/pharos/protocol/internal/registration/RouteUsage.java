@@ -21,7 +21,7 @@ public record RouteUsage(long used, long capacity) {
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,15})/(\\d{1,15})");
 
-    /** {@link #UNKNOWN} for Apache RocketMQ and Pharos before 1.3. */
+    /** {@link #UNKNOWN} for Apache RocketMQ. */
     public static RouteUsage from(ExtFields response) {
         Matcher field = FORM.matcher(String.valueOf(response.get(FIELD)));
         return field.matches()

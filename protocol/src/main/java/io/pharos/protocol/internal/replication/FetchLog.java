@@ -24,7 +24,7 @@ public record FetchLog(long session, long from, long stored) implements Declared
             command -> Wire.decode(
                     "FETCH_LOG", command.body(), in -> new FetchLog(in.readLong(), in.readLong(), in.readLong())));
 
-    /** The response's field for the offset at which the master's log starts.  */
+    /** The response's field for the offset at which the master's log starts. */
     private static final String LOG_START = "logStart";
 
     public static ExtFields responseFields(long logStart) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * GET_INVENTORY (31263): the sizes of all topics, and the pending dead letters of all groups. An extension.
  *
- * <p>Responses: 0 with a JSON {@link Answer}; 3 from Apache RocketMQ and Pharos before 1.4.
+ * <p>Responses: 0 with a JSON {@link Answer}; 3 from Apache RocketMQ.
  */
 public record GetInventory() implements HeaderRequest {
     public static final RequestSpec<GetInventory> SPEC = HeaderMapper.spec(31_263, "GET_INVENTORY", GetInventory.class);

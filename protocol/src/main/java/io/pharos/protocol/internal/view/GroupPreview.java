@@ -7,7 +7,7 @@ import io.pharos.protocol.internal.network.Networks;
 
 /** A {@link GetGroupConfig} that creates no group. For a missing one, it returns the settings that a consumer would create it with. */
 public final class GroupPreview {
-    /** Apache RocketMQ and Pharos before 1.3 ignore it. */
+    /** Apache RocketMQ ignores it. */
     private static final String FIELD = "pharosPreview";
 
     private GroupPreview() {}

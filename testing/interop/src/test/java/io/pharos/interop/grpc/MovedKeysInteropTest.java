@@ -56,7 +56,7 @@ class MovedKeysInteropTest {
     /** The name of the producer that takes turns between gRPC and Pharos's client. */
     private static final String SHARED = "shared";
 
-    /** Several producers follow routes, but each has keys of its own.  */
+    /** Several producers follow routes, but each has keys of its own. */
     private static final String DECLARE_SEPARATE_KEYS = "topic update orders --attribute order.gather=always";
 
     private final Lab lab = new Lab(getClass());
