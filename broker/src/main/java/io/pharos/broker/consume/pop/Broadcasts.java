@@ -103,7 +103,7 @@ final class Broadcasts {
             throw new RequestFailed(
                     ResponseCode.INVALID_PARAMETER,
                     "group[" + key.group() + "] has " + PopMode.BROADCAST + "=true, but this pop does not tell who its"
-                            + " client is; connect without Apache RocketMQ's proxy, and use Pharos 1.2 or later");
+                            + " client is; connect without Apache RocketMQ's proxy");
         }
         long nowNanos = clock.monotonicNanos();
         long ageMillis = Math.min(client.subscribedMillisAgo(), MAX_AGE_MILLIS);

@@ -19,15 +19,7 @@ public enum PreviousBuild {
     /** Pharos 1.5.0. */
     LAST_RELEASE("92d952c10"),
     /** Its clients work with this release, and its servers are refused. */
-    RELEASE_1_4_0("928a4ce2"),
-    /** Has the faults that the programs with Apache RocketMQ's clients must find. */
-    RELEASE_1_1_0("419cbb6c"),
-    /** Has faults where two delivery features meet. */
-    RELEASE_1_2_0("25d3bb11"),
-    /** Changed the meaning of some commands, and lists dead broker groups in routes. */
-    RELEASE_1_3_0("310ea211"),
-    WITHOUT_CATALOG("25d3bb11"),
-    WITHOUT_FEATURE_LEVELS("e28083e");
+    RELEASE_1_4_0("928a4ce2");
 
     private static final String MAVEN = "mvn -B -ntp -Punchecked -Dmaven.test.skip -pl app -am package";
     static final Path CACHE = Path.of(
@@ -99,7 +91,10 @@ public enum PreviousBuild {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment()
-                .merge("MAVEN_OPTS", String.join(" ", ChildJvm.UNVERIFIED_START), (given, added) -> given + " " + added);
+                .merge(
+                        "MAVEN_OPTS",
+                        String.join(" ", ChildJvm.UNVERIFIED_START),
+                        (given, added) -> given + " " + added);
         Process process = builder.start();
         try {
             return process.waitFor(15, TimeUnit.MINUTES) && process.exitValue() == 0;
