@@ -103,7 +103,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.44.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.66.1</playwright.version>
     <prometheus.version>1.10.0</prometheus.version>
