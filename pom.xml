@@ -64,7 +64,9 @@
     <!-- A test JVM runs much code a few times, so it compiles early, and only with the quick compiler. -->
     <test.jvm.options>-Xms256m -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m
       -XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30
-      -XX:Tier3CompileThreshold=600 -XX:Tier3BackEdgeThreshold=5000 -XX:ReservedCodeCacheSize=240m</test.jvm.options>
+      -XX:Tier3CompileThreshold=600 -XX:Tier3BackEdgeThreshold=5000 -XX:ReservedCodeCacheSize=240m ${test.jvm.verifier}</test.jvm.options>
+    <!-- The bytecode verifier costs each JVM over a second. A module whose tests stand for a user's program turns it on. -->
+    <test.jvm.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.verifier>
     <!-- For a module whose tests must not see an artifact that it compiles against. -->
     <test.excluded.artifact></test.excluded.artifact>
     <!-- A regular expression for the source files that Error Prone leaves out, beside the generated ones. -->

@@ -11,6 +11,10 @@
   <artifactId>pharos-client</artifactId>
   <name>Pharos Java client</name>
 
+  <properties>
+    <test.jvm.verifier>-Xverify:remote</test.jvm.verifier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>

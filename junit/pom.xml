@@ -13,6 +13,7 @@
 
   <properties>
     <junit.version>5.14.5</junit.version>
+    <test.jvm.verifier>-Xverify:remote</test.jvm.verifier>
   </properties>
 
   <dependencies>

@@ -14,6 +14,7 @@
   <properties>
     <test.forks>1</test.forks>
     <test.excluded.artifact>spring-boot-health</test.excluded.artifact>
+    <test.jvm.verifier>-Xverify:remote</test.jvm.verifier>
   </properties>
 
   <dependencyManagement>

@@ -11,6 +11,10 @@
   <artifactId>pharos-spring-boot-test</artifactId>
   <name>Pharos Spring Boot test support</name>
 
+  <properties>
+    <test.jvm.verifier>-Xverify:remote</test.jvm.verifier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>

@@ -12,6 +12,10 @@
   <artifactId>pharos-interop</artifactId>
   <name>Pharos interoperability tests</name>
 
+  <properties>
+    <test.jvm.verifier>-Xverify:remote</test.jvm.verifier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.pharos</groupId>
