@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** This build's commands against servers of Pharos 1.4.0. */
 @Tag(Tags.INTEGRATION)
-class OldServersTest {
+class RefusedCommandsTest {
     private static final List<String> CHANGES = List.of(
             "topic create orders",
             "topic delete kept --yes",
@@ -29,7 +29,7 @@ class OldServersTest {
             "drain a --yes --force",
             "restart --force --exec true");
 
-    private final Lab lab = new Lab(OldServersTest.class);
+    private final Lab lab = new Lab(RefusedCommandsTest.class);
     private final String nameServer = "127.0.0.1:" + TestPorts.reserve();
     private final CommandRunner current = new CommandRunner(lab, Lab.ownClasspath(), nameServer);
     private CommandRunner old;
