@@ -14,7 +14,7 @@ final class Outputs {
     /** The members that hold a wording, a measurement, a version or a random value. Only their presence is compared. */
     private static final Pattern VARYING = Pattern.compile(
             "detail|problems?|remedy|reason|summary|recallHandle|__SHARDINGKEY|revision|connection|version|featureLevel"
-                    + "|commitLogOffset|seconds|.*(Millis|Seconds|PerSecond|Bytes|Percent)");
+                    + "|nextCursor|commitLogOffset|seconds|.*(Millis|Seconds|PerSecond|Bytes|Percent)");
 
     /** Addresses, message ids and times, which differ between two clusters. */
     private static final Pattern GENERATED =
