@@ -20,7 +20,6 @@ import io.pharos.protocol.internal.mirror.ActiveRegion;
 import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.Epoch;
 import io.pharos.protocol.internal.replication.OpenReplication;
-import io.pharos.server.peer.BuildCheck;
 import io.pharos.store.replica.ReplicaLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,7 +56,6 @@ public final class Replica implements MirroredReplica {
     private static final String NO_MASTER =
             "the group has no master; start the members of its sync state set, or see 'pharos broker elect --help'";
     private static final String SLAVE = "this broker is a slave; send to the master of its group";
-
     private static final String STANDBY = "this broker is a standby; send to the master in the other region";
 
     /** A new standby stays registered this long, so that replicas and tools find it until it follows the new master. */
@@ -462,18 +460,15 @@ public final class Replica implements MirroredReplica {
         if (epoch != mine || current == null || master == null) {
             return;
         }
-        if (!master.build().isSupported()) {
-            followerEnded(mine, new BuildCheck.TooOld(Build.refusalOf("broker " + master.address())));
-            return;
-        }
         Follower next = new Follower(context, master.address(), host, epochs, why -> followerEnded(mine, why));
         follower = next;
         if (recopy && SyncStateSet.hasEnoughWithout(current, id)) {
             next.allowRecopy();
         }
         recopy = false;
-        next.start(new OpenReplication(
-                current.name(), id, identity.address(), identity.incarnation(), mine, settings.learner));
+        OpenReplication self = new OpenReplication(
+                current.name(), id, identity.address(), identity.incarnation(), mine, settings.learner);
+        next.start(self, master.build());
     }
 
     /**

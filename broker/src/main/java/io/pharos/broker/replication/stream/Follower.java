@@ -1,8 +1,10 @@
 package io.pharos.broker.replication.stream;
 
 import io.pharos.protocol.frame.Command;
+import io.pharos.protocol.internal.replication.Build;
 import io.pharos.protocol.internal.replication.FetchLog;
 import io.pharos.protocol.internal.replication.OpenReplication;
+import io.pharos.server.peer.BuildCheck;
 import io.pharos.server.peer.Peers;
 import io.pharos.store.log.CorruptRecordException;
 import io.pharos.store.replica.ReplicaLog;
@@ -91,6 +93,15 @@ public final class Follower {
         var unused = context.peers()
                 .call(master, self, TIMEOUT)
                 .whenComplete((response, failure) -> context.execute(() -> opened(response, failure)));
+    }
+
+    /** The same with the master's build as a controller has reported it. The follower ends at once if that is not supported. */
+    public void start(OpenReplication self, Build masterBuild) {
+        if (masterBuild.isSupported()) {
+            start(self);
+        } else {
+            fail(new BuildCheck.TooOld(Build.refusalOf("broker " + master)));
+        }
     }
 
     /** Nothing is appended or acknowledged after this. A truncation in progress ends before the next blocking task. */
