@@ -63,7 +63,9 @@ class TraceTest {
             }
             rig.send("twice");
 
-            await().untilAsserted(() -> assertThat(TraceEvent.decode(rig.ask(new TraceMessage(DeferredRig.TOPIC, "twice", true)).body()))
+            await().untilAsserted(() -> assertThat(
+                            TraceEvent.decode(rig.ask(new TraceMessage(DeferredRig.TOPIC, "twice", true))
+                                    .body()))
                     .filteredOn(event -> event.millis() != TraceEvent.NOW)
                     .map(event -> (event.kind().text() + " " + event.group()).strip())
                     .containsExactly("sent", "stored", "retried c", "dead a", "retried b", "sent", "stored"));

@@ -1,4 +1,4 @@
-/** The command that takes over from an Apache RocketMQ master. Not public API. */
+/** The command that takes over from an Apache RocketMQ master. */
 @NullMarked
 package io.pharos.app.migration;
 

@@ -112,7 +112,9 @@ final class Timeline {
         if (isFirst || !(isRelease(record) || isCommit(record) || isDiscard(record))) {
             String name = property(record, "__BORNHOST");
             String producers = property(record, MessageProperties.PRODUCER_GROUP);
-            addPast(record, Kind.SENT,
+            addPast(
+                    record,
+                    Kind.SENT,
                     record.bornMillis(),
                     "",
                     "by " + record.bornHost() + (name.isEmpty() ? "" : " (" + Quoted.bounded(name) + ")")
@@ -139,13 +141,12 @@ final class Timeline {
             addPresent(Kind.WAITING, "", isHalf ? "for the producer's decision" : reason);
         } else if (later.stream().noneMatch(next -> succeeds(next, record))) {
             if (search.isIncomplete()) {
-                addPresent(Kind.UNKNOWN,
-                        "",
-                        "it no longer waits, and the search for its successor reached a limit");
+                addPresent(Kind.UNKNOWN, "", "it no longer waits, and the search for its successor reached a limit");
             } else if (isHalf) {
                 addPresent(Kind.ROLLED_BACK, "", "the transaction has ended without a commit");
             } else {
-                addPresent(Kind.REMOVED,
+                addPresent(
+                        Kind.REMOVED,
                         "",
                         "it was " + (name == null ? "" : "replaced, cancelled or ")
                                 + "recalled, or a drain moved it to another broker");
@@ -255,7 +256,10 @@ final class Timeline {
     private GroupStates.State addCopy(String group, MessageRecord copy, boolean isRelease) {
         if (copy.topic().startsWith(Names.DEAD_LETTERS)) {
             boolean hasExpired = property(copy, FailureCause.PROPERTY).equals(TimeToLive.CAUSE);
-            addPast(copy, Kind.DEAD, copy.storeMillis(),
+            addPast(
+                    copy,
+                    Kind.DEAD,
+                    copy.storeMillis(),
                     group,
                     "moved to " + copy.topic() + (hasExpired ? ", because it had expired" : ""));
             return states.ofDeadLetter(copy);

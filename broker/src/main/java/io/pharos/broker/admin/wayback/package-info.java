@@ -1,4 +1,4 @@
-/** The way back to Apache RocketMQ. Not public API. */
+/** The way back to Apache RocketMQ. */
 @NullMarked
 package io.pharos.broker.admin.wayback;
 
