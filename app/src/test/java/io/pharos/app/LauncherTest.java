@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the launcher script. */
 @Tag(Tags.INTEGRATION)
 class LauncherTest {
-    private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     @TempDir
     private Path directory;
@@ -237,7 +238,9 @@ class LauncherTest {
                 """.formatted(JAVA));
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
 
-        ProcessBuilder start = new ProcessBuilder("bash", script.toString()).directory(directory.toFile()).redirectErrorStream(true);
+        ProcessBuilder start = new ProcessBuilder("bash", script.toString())
+                .directory(directory.toFile())
+                .redirectErrorStream(true);
         start.command().addAll(List.of(arguments.split(" ", -1)));
         start.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
         start.environment().putAll(environment);

@@ -129,9 +129,7 @@ public final class MessageTracer {
             addReported(all, request);
         }
         List<MessageTrace> traces = all.steps.entrySet().stream()
-                .map(message -> new MessageTrace(
-                        message.getKey(),
-                        StepOrder.sort(message.getValue())))
+                .map(message -> new MessageTrace(message.getKey(), StepOrder.sort(message.getValue())))
                 .sorted(Comparator.comparing(trace -> trace.steps().getFirst(), StepOrder.BY_TIME))
                 .toList();
         return new Partial<>(traces, brokers.failures()).plus(known.failures()).plus(all.failures);

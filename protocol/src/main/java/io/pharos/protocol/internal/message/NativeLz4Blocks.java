@@ -13,8 +13,7 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
  */
 final class NativeLz4Blocks implements Lz4Blocks {
     private final LZ4Compressor compressor = LZ4Factory.nativeInstance().fastCompressor();
-    private final LZ4SafeDecompressor decompressor =
-            LZ4Factory.nativeInstance().safeDecompressor();
+    private final LZ4SafeDecompressor decompressor = LZ4Factory.nativeInstance().safeDecompressor();
 
     @Override
     public int compress(ByteBuffer source, int at, int length, ByteBuffer target, int targetAt) {

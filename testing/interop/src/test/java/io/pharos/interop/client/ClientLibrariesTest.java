@@ -39,7 +39,8 @@ class ClientLibrariesTest {
     @Test
     void noLibraryOfTheClientButNettyUsesUnsafe() throws IOException {
         List<String> users = new ArrayList<>();
-        for (String jar : Files.readString(Path.of("../../examples/target/classpath.txt")).split(":", -1)) {
+        for (String jar :
+                Files.readString(Path.of("../../examples/target/classpath.txt")).split(":", -1)) {
             if (classesIn(Path.of(jar)).stream().anyMatch(type -> mentions(type, "sun/misc/Unsafe"))) {
                 users.add(Path.of(jar).getFileName().toString());
             }
@@ -94,9 +95,11 @@ class ClientLibrariesTest {
     /** The constant pool also has the classes that only the verifier loads. */
     private static boolean isMissing(PoolEntry entry, ClassLoader loader) {
         return switch (entry) {
-            case ClassEntry type when type.asInternalName().startsWith(NETTY) ->
+            case ClassEntry type
+            when type.asInternalName().startsWith(NETTY) ->
                 loader.getResource(type.asInternalName() + ".class") == null;
-            case MemberRefEntry member when member.owner().asInternalName().matches("io/(netty|pharos)/.*") ->
+            case MemberRefEntry member
+            when member.owner().asInternalName().matches("io/(netty|pharos)/.*") ->
                 !has(member.owner(), member, loader);
             default -> false;
         };
@@ -114,8 +117,10 @@ class ClientLibrariesTest {
         }
         String wanted = member.name().stringValue() + member.type();
         return Stream.concat(
-                                type.methods().stream().map(method -> method.methodName().stringValue() + method.methodType()),
-                                type.fields().stream().map(field -> field.fieldName().stringValue() + field.fieldType()))
+                                type.methods().stream()
+                                        .map(method -> method.methodName().stringValue() + method.methodType()),
+                                type.fields().stream()
+                                        .map(field -> field.fieldName().stringValue() + field.fieldType()))
                         .anyMatch(wanted::equals)
                 || (!member.name().equalsString("<init>")
                         && Stream.concat(type.superclass().stream(), type.interfaces().stream())
@@ -124,7 +129,8 @@ class ClientLibrariesTest {
 
     private static boolean mentions(ClassModel type, String text) {
         return entriesOf(type)
-                .anyMatch(entry -> entry instanceof Utf8Entry name && name.stringValue().contains(text));
+                .anyMatch(entry ->
+                        entry instanceof Utf8Entry name && name.stringValue().contains(text));
     }
 
     private static Stream<PoolEntry> entriesOf(ClassModel type) {

@@ -56,7 +56,14 @@ class ExamplesTest {
                 Files.readString(Path.of("../../examples/target/classpath.txt")) + ":../../examples/target/classes";
         assertThat(classPath)
                 .doesNotContain(
-                        "logback", "micrometer", "opentelemetry", "prometheus", "lz4", "/server/", "/broker/", "/store/");
+                        "logback",
+                        "micrometer",
+                        "opentelemetry",
+                        "prometheus",
+                        "lz4",
+                        "/server/",
+                        "/broker/",
+                        "/store/");
         Path out = directory.resolve("out");
         ProcessBuilder java = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

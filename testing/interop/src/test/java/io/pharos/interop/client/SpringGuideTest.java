@@ -40,13 +40,15 @@ class SpringGuideTest {
 
         try (OutsideProject project = new OutsideProject(directory.resolve("typed"), directory.resolve("shop"));
                 Lab lab = new Lab("SpringGuideTest-" + boot)) {
-            assertThat(project.edit(Shop.BOOT_4, boot).build("package")).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+            assertThat(project.edit(Shop.BOOT_4, boot).build("package"))
+                    .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
 
             Standalone servers = lab.standalone().awaitGreeting();
             ChildJvm shop = lab.springBoot(
                     project.directory.resolve("target/shop-1.jar"),
                     List.of("--pharos.name-server=" + servers.nameServer()));
-            await().failFast("it has ended; see " + shop.directory(), () -> !shop.isAlive()).until(() -> shop.logged("shipped lamp at retry 1") > 0);
+            await().failFast("it has ended; see " + shop.directory(), () -> !shop.isAlive())
+                    .until(() -> shop.logged("shipped lamp at retry 1") > 0);
             assertThat(shop.logged("the warehouse is closed")).isPositive();
             await().until(() -> shop.logged("archived Invoice\\[item=lamp, currency=EUR]") > 0);
         }

@@ -39,7 +39,8 @@ public final class ChildJvm implements AutoCloseable {
                     QUICK_START.stream(), Stream.of("-XX:-BytecodeVerificationRemote"))
             .toList();
 
-    private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -91,7 +92,8 @@ public final class ChildJvm implements AutoCloseable {
     static ChildJvm startJar(Path directory, Path jar, List<String> arguments) {
         List<String> line = new ArrayList<>(List.of(JAVA));
         line.addAll(QUICK_START);
-        line.addAll(List.of("-XX:+UseSerialGC", "-Xmx256m", "-Duser.home=" + directory, "-Djava.io.tmpdir=" + directory));
+        line.addAll(
+                List.of("-XX:+UseSerialGC", "-Xmx256m", "-Duser.home=" + directory, "-Djava.io.tmpdir=" + directory));
         line.addAll(List.of("-jar", jar.toString()));
         line.addAll(arguments);
         return start(directory, line, true);

@@ -103,7 +103,8 @@ public final class OutsideProject implements AutoCloseable {
                 "-Dmaven.repo.local=" + REPOSITORY,
                 // Other tests may download the same files.
                 "-Daether.connector.resumeDownloads=false",
-                "-DargLine=" + String.join(" ", ChildJvm.QUICK_START) + " -XX:+UseSerialGC -Drocketmq.log.root=target"));
+                "-DargLine=" + String.join(" ", ChildJvm.QUICK_START)
+                        + " -XX:+UseSerialGC -Drocketmq.log.root=target"));
         command.addAll(List.of(arguments));
         Path log = directory.resolve("maven.log");
         ProcessBuilder maven = new ProcessBuilder(command)
