@@ -53,6 +53,8 @@ final class Schedule {
         allowed = prefer(allowed, TestClass::isBrowser);
         allowed = prefer(allowed, TestClass::isCluster);
         allowed = prefer(allowed, test -> runningClusters() > 0 && test.isUnit());
+        // It keeps one core busy for minutes, so it would disturb a cluster, and leave a core idle at the end.
+        allowed = prefer(allowed, test -> runningClusters() == 0 && test.isSimulation());
         allowed = prefer(allowed, test -> idle.stream().anyMatch(test::sharesJvmWith));
         Optional<TestClass> next = allowed.stream().max(Comparator.comparingDouble(this::workPerJvm));
         next.ifPresent(waiting::remove);

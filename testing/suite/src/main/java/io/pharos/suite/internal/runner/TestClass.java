@@ -22,6 +22,10 @@ record TestClass(String module, String name, Set<String> tags, Variant variant, 
         return tags.contains(Tags.BROWSER);
     }
 
+    boolean isSimulation() {
+        return module.equals("testing/simulation") && !isUnit();
+    }
+
     boolean isInterop() {
         return module.equals("testing/interop");
     }

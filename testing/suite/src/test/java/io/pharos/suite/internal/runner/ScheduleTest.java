@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pharos.suite.internal.Tags;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
@@ -55,6 +56,22 @@ class ScheduleTest {
         assertThat(schedule.start(List.of())).isEmpty();
         schedule.finish(browser);
         assertThat(schedule.start(List.of())).contains(after);
+    }
+
+    @Test
+    void theSimulationStartsWhenTheLastClusterHasEnded() {
+        TestClass cluster = test("testing/interop", "Cluster", Tags.CLUSTER);
+        TestClass simulation = test("testing/simulation", "Simulation", Tags.INTEGRATION);
+        List<TestClass> classes = Stream.concat(
+                        Stream.of(simulation, cluster),
+                        Stream.of("A", "B", "C", "D", "E").map(name -> test("app", name, Tags.INTEGRATION)))
+                .toList();
+        Schedule schedule = new Schedule(classes, List.of());
+
+        assertThat(schedule.start(List.of())).contains(cluster);
+        assertThat(schedule.start(List.of())).map(TestClass::module).contains("app");
+        schedule.finish(cluster);
+        assertThat(schedule.start(List.of())).contains(simulation);
     }
 
     @Test
